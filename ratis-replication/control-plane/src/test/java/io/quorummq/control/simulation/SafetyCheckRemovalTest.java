@@ -29,16 +29,17 @@ class SafetyCheckRemovalTest {
     private static final int HISTORIES_MAX = 5000;
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '#', textBlock = """
-            compare-and-set of a move     # placement/PlacementCoordinator     # isApplied.get() ? change.apply(before) : before  # change.apply(before)
-            compare-and-set of a split    # placement/NewShardRules            # !current.lastSplit().equals(planned.lastSplit()) # false
-            compare-and-set of a revision # configuration/ConfigCommandHandler # current.number() != expected                     # false
-            decision before deletion      # split/SplitActivation              # record.write(files);                             # ;
-            majority of copies            # split/CopyPoll                     # >= split.majority()                              # >= 1
-            no vote without a copy        # split/Splits                       # shard.id().filesDirectory(data.path()))          # shard.id().filesDirectory(data.path())) || true
-            leave before deletion         # replica/ReplicaLifecycle           # !asked.isCompletedExceptionally() && asked.join() # true
+    @CsvSource(delimiter = '@', textBlock = """
+            compare-and-set of a move     @ CHANGES_EXCLUDE_EACH_OTHER @ placement/PlacementCoordinator     @ isApplied.get() ? change.apply(before) : before  @ change.apply(before)
+            compare-and-set of a split    @ CHANGES_EXCLUDE_EACH_OTHER @ placement/NewShardRules            @ !current.lastSplit().equals(planned.lastSplit()) @ false
+            compare-and-set of a revision @ ONE_CONFIGURATION          @ configuration/ConfigCommandHandler @ current.number() != expected                     @ false
+            decision before deletion      @ ONE_OWNER|NO_DATA_LOST     @ split/SplitActivation              @ record.write(files);                             @ ;
+            majority of copies            @ NO_DATA_LOST               @ split/CopyPoll                     @ >= split.majority()                              @ >= 1
+            no vote without a copy        @ NO_DATA_LOST               @ split/Splits                       @ shard.id().filesDirectory(data.path()))          @ shard.id().filesDirectory(data.path())) || true
+            leave before deletion         @ REPLICAS_KEPT              @ replica/ReplicaLifecycle           @ !asked.isCompletedExceptionally() && asked.join() @ true
             """)
-    void simulationFindsTheViolation(String check, String type, String code, String replacement, @TempDir Path classes)
+    void simulationFindsTheViolation(
+            String check, String invariants, String type, String code, String replacement, @TempDir Path classes)
             throws Exception {
         var source = SOURCES.resolve(type + ".java");
         var text = Files.readString(source);
@@ -59,7 +60,11 @@ class SafetyCheckRemovalTest {
 
         var violation = firstViolation(classes);
 
-        assertThat(violation).as("a violation without the " + check).isPresent();
+        assertThat(violation)
+                .as("a violation without the " + check)
+                .get()
+                .asString()
+                .containsPattern(invariants);
         System.getLogger(getClass().getName()).log(System.Logger.Level.INFO, check + ": " + violation.orElseThrow());
     }
 

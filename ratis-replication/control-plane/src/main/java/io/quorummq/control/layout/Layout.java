@@ -58,6 +58,16 @@ public record Layout(
             this(founders, initialHash, founders.stream().map(Member::label).toList(), Optional.empty());
         }
 
+        /**
+         * Returns the move if it can be applied to the members. It was planned for the holders, and could be unsafe for
+         * others, which a shard has if an earlier move was aborted too late.
+         */
+        public Optional<ReplicaMove> moveFor(List<Member> members) {
+            var labels = members.stream().map(Member::label).sorted().toList();
+            return move.filter(planned ->
+                    labels.equals(holders) && planned.applyTo(members).isPresent());
+        }
+
         public DataShard withHolders(List<String> nodes) {
             return new DataShard(founders, initialHash, nodes, move);
         }

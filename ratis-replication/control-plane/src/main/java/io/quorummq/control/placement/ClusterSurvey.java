@@ -84,11 +84,10 @@ record ClusterSurvey(Layout layout, List<Member> nodes, Map<String, NodeReport> 
 
     /** Returns the shard's move unless it has been made, or can no longer be. */
     Optional<ReplicaMove> pendingMove(int shard) {
-        return layout.dataShard(shard)
-                .move()
-                .filter(move -> leader(shard)
-                        .map(leader -> move.applyTo(leader.members()).isPresent())
-                        .orElse(true))
+        var listed = layout.dataShard(shard);
+        return leader(shard)
+                .map(leader -> listed.moveFor(leader.members()))
+                .orElse(listed.move())
                 .filter(move -> move.to().isEmpty() || canArrive(move, move.to().get()));
     }
 

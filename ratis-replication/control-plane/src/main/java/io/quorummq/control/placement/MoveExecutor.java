@@ -101,20 +101,19 @@ public final class MoveExecutor implements NodeService {
             if (serving.isPresent() && isRemoved) {
                 BackgroundTasks.logFailure(shard.raft().retire(), "transferring the leadership of a removed node");
             } else if (serving.isPresent()) {
+                var members = shard.members();
                 layout.current()
                         .dataShard(shard.number())
-                        .move()
-                        .filter(move -> move.applyTo(shard.members()).isPresent())
-                        .ifPresent(move -> attempt(shard, serving.get(), move));
+                        .moveFor(members)
+                        .ifPresent(move -> attempt(shard, serving.get(), move, members));
             }
         }
     }
 
-    private void attempt(Shard shard, LeaderContext serving, ReplicaMove move) {
+    private void attempt(Shard shard, LeaderContext serving, ReplicaMove move, List<Member> members) {
         if (attempts.putIfAbsent(shard.number(), move) != null) {
             return;
         }
-        var members = shard.members();
         var attempt = isTargetOpen(move)
                 .thenCompose(isOpen -> isOpen
                         ? committedMove(shard)

@@ -92,6 +92,18 @@ final class ClusterSurveyTest {
     }
 
     @Test
+    void removalEndsIfAnAbortedOneHasTakenEffectInstead() {
+        var removal = new ReplicaMove(1, Optional.of(NODES.get(0)), Optional.empty(), new UUID(1, 2), "a test");
+        var removing =
+                Layout.SINGLE_SHARD.withShard(NODES).withDataShard(1, shard -> shard.withMove(Optional.of(removal)));
+        report(2, new UUID(0, 2), true, 5, VOTERS);
+
+        assertThat(removing.dataShard(1).moveFor(NODES)).contains(removal);
+        assertThat(removing.dataShard(1).moveFor(VOTERS)).isEmpty();
+        assertThat(survey(removing).followed(removing).moves()).isEmpty();
+    }
+
+    @Test
     void runningBackupReachesThePlanner() {
         backupWriter = 2;
         report(1, new UUID(0, 1), true, 5, VOTERS);

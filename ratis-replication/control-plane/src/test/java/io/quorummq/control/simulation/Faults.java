@@ -63,8 +63,10 @@ record Faults(SimulatedCluster cluster, EventLoop loop) {
     private void loseIfTolerable(SimulatedNode node) {
         var layout = cluster.checker.layout();
         var areAllVoting = IntStream.range(0, layout.shardCount()).allMatch(shard -> {
-            var members = cluster.group(shard).configuration().members();
-            return members.size() >= PlacementPolicy.COPIES_MIN
+            var configuration = cluster.group(shard).configuration();
+            var members = configuration.members();
+            return configuration.previous().isEmpty()
+                    && members.size() >= PlacementPolicy.COPIES_MIN
                     && members.stream()
                             .allMatch(member -> cluster.node(member.label())
                                             .raftLogs

@@ -80,7 +80,9 @@ public final class LoginThrottle {
         var client = tracked(address, user);
         var ofUser = current(client);
         if (ofUser != null && ofUser.count > 0) {
-            ofUser.count--;
+            if (--ofUser.count == 0) {
+                remove(client);
+            }
             var ofAddress = entry(client.anyUser());
             ofAddress.count = Math.max(0, ofAddress.count - 1);
         }

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -58,13 +59,12 @@ public interface Scheduler extends Executor {
         }
     }
 
-    /** Repeats an attempt after each failure. The first failure after the time is over becomes the result. */
-    default <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> attempt, Duration pause, Duration limit) {
-        var start = nanoTime();
+    /** Repeats an attempt until it succeeds, or until the predicate rejects the cause of a failure. */
+    default <T> CompletableFuture<T> retry(
+            Supplier<CompletableFuture<T>> attempt, Duration pause, Predicate<Throwable> shouldRetry) {
         return attempt.get()
-                .exceptionallyCompose(failure -> nanoTime() - start >= limit.toNanos()
-                        ? CompletableFuture.failedFuture(failure)
-                        : after(pause)
-                                .thenCompose(paused -> retry(attempt, pause, limit.minusNanos(nanoTime() - start))));
+                .exceptionallyCompose(failure -> shouldRetry.test(FutureFailure.cause(failure))
+                        ? after(pause).thenCompose(paused -> retry(attempt, pause, shouldRetry))
+                        : CompletableFuture.failedFuture(failure));
     }
 }

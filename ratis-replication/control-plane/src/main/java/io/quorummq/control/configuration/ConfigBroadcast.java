@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -26,7 +28,7 @@ import java.util.stream.IntStream;
 record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, PeerClient peers, Scheduler scheduler) {
 
     /** A request to a shard is repeated for about as long as a failover takes. */
-    private static final Duration RETRIES_MAX = Duration.ofSeconds(5);
+    private static final int SHARD_ATTEMPTS_MAX = 20;
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
@@ -111,11 +113,18 @@ record ConfigBroadcast(String self, Shards shards, ReplicatedLayout layout, Peer
             Call<ConfigReport> request, BiFunction<Integer, String, ConfigReport> unavailable) {
         return Futures.allOf(IntStream.range(0, layout.current().shardCount())
                 .mapToObj(shard -> scheduler
-                        .orTimeout(
-                                scheduler.retry(() -> shards.execute(shard, request), RETRY_DELAY, RETRIES_MAX),
-                                request.timeout())
+                        .orTimeout(onShard(shard, request), request.timeout())
                         .exceptionally(failure -> unavailable.apply(shard, reason(failure))))
                 .toList());
+    }
+
+    /** Counts attempts instead of time, because a call to a leader that hangs fails only after its successor's election. */
+    private CompletableFuture<ConfigReport> onShard(int shard, Call<ConfigReport> request) {
+        var failures = new AtomicInteger();
+        return scheduler.retry(
+                () -> shards.execute(shard, request),
+                RETRY_DELAY,
+                failure -> !(failure instanceof TimeoutException) && failures.incrementAndGet() < SHARD_ATTEMPTS_MAX);
     }
 
     private static String reason(Throwable failure) {

@@ -16,6 +16,8 @@ import java.util.function.Consumer;
 
 /** Carries the calls between nodes. It delays them, and while it is unreliable it also drops and repeats them. */
 final class SimulatedNetwork {
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
+
     private final SimulatedCluster cluster;
     private final EventLoop loop;
     private final List<Set<SimulatedNode>> cuts = new ArrayList<>();
@@ -63,6 +65,15 @@ final class SimulatedNetwork {
                                         response.completeExceptionally(FutureFailure.cause(failure));
                                     }
                                 })));
+                if (limit.compareTo(KEEP_ALIVE) > 0) {
+                    caller.schedule(KEEP_ALIVE, () -> {
+                        if (to.process()
+                                .filter(process -> process.scheduler.isPaused())
+                                .isPresent()) {
+                            response.completeExceptionally(new IOException("the keep-alive has failed"));
+                        }
+                    });
+                }
                 transmit(from, to, () -> reply.accept(deliver(to, address, service, request)));
                 if (loop.chance(faultRate)) {
                     loop.after(loop.millis(1, 8000), () -> {

@@ -165,8 +165,9 @@ final class OwnerCommands {
     }
 
     private CompletableFuture<TenantListing> call(int shard, Call<TenantListing> request) {
+        var deadline = scheduler.nanoTime() + RETRIES_MAX.toNanos();
         return scheduler
-                .retry(() -> shards.execute(shard, request), PAUSE, RETRIES_MAX)
+                .retry(() -> shards.execute(shard, request), PAUSE, failure -> scheduler.nanoTime() - deadline < 0)
                 .exceptionally(failure -> {
                     throw new ShardUnavailableException(
                             shard,

@@ -34,6 +34,16 @@ final class LoginThrottleTest {
     }
 
     @Test
+    void forgivenNamesAreNotRemembered() {
+        for (var n = 0; n < 100; n++) {
+            throttle.allows("here", "user" + n);
+            throttle.forgive("here", "user" + n);
+        }
+
+        assertThat(throttle.size()).isOne();
+    }
+
+    @Test
     void addressIsLimitedToThirtyFailuresDespiteSuccesses() {
         throttle.allows("here", "shop");
         throttle.forgive("here", "shop");

@@ -107,7 +107,9 @@ final class SafetyChecker {
         loop.trace(move.description() + ", because " + move.reason());
         loop.reached(move.reason().contains("silent") ? "healing" : "move");
         var members = cluster.group(move.shard()).configuration().members();
-        Predicate<Member> isLive = member -> !cluster.node(member.label()).hasBeenLostFor(LOSS_NOTICED);
+        // Of two silent replicas, the planner cannot tell which will return.
+        Predicate<Member> isLive = member -> !cluster.node(member.label()).hasBeenLostFor(LOSS_NOTICED)
+                && !(move.isFrom(member.label()) && cluster.node(member.label()).wasMissedWithin(LOSS_NOTICED));
         move.applyTo(members).ifPresent(next -> requireKept(move.shard(), members, next, isLive));
         Predicate<Layout> excludes =
                 one -> one.policy().isPausedAt(loop.instant().toEpochMilli())

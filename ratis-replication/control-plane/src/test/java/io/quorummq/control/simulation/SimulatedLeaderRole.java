@@ -5,6 +5,7 @@ import io.quorummq.control.shard.LeaderBrokerLifecycle;
 import io.quorummq.control.shard.ShardEngine;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.ReplicaLag;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts and stops a member's engine on one thread, in the order that {@code LeaderRole} guarantees. */
 final class SimulatedLeaderRole {
+    private static final long MISSED_NANOS = Duration.ofSeconds(4).toNanos();
+
+    private final SimulatedCluster cluster;
     private final EventLoop loop;
     private final SimulatedGroup group;
     private final SimulatedMember member;
@@ -23,8 +27,10 @@ final class SimulatedLeaderRole {
     private final Map<UUID, Long> heardAt = new HashMap<>();
     private @Nullable SimulatedLog log;
 
-    SimulatedLeaderRole(EventLoop loop, SimulatedGroup group, SimulatedMember member, LeaderBrokerLifecycle handler) {
-        this.loop = loop;
+    SimulatedLeaderRole(
+            SimulatedCluster cluster, SimulatedGroup group, SimulatedMember member, LeaderBrokerLifecycle handler) {
+        this.cluster = cluster;
+        this.loop = cluster.loop;
         this.group = group;
         this.member = member;
         this.handler = handler;
@@ -94,6 +100,9 @@ final class SimulatedLeaderRole {
             heardAt.put(follower.id(), loop.now());
         }
         var silence = loop.now() - heardAt.computeIfAbsent(follower.id(), id -> loop.now());
+        if (silence > MISSED_NANOS) {
+            cluster.node(follower.label()).missed();
+        }
         return new ReplicaLag(follower.id(), follower.label(), 0, 0, silence / 1_000_000);
     }
 }

@@ -58,7 +58,7 @@ final class SimulatedMember implements GroupMember, GroupMembership {
         this.fresh = fresh;
         loop = cluster.loop;
         group = cluster.group(shard.number());
-        role = new SimulatedLeaderRole(loop, group, this, shard.leaderBroker());
+        role = new SimulatedLeaderRole(cluster, group, this, shard.leaderBroker());
     }
 
     RaftStorage storage() {

@@ -27,6 +27,7 @@ final class SimulatedNode implements NodeIdentity {
     private boolean isDiskFull;
     private Duration applyDelay = Duration.ZERO;
     private long lostAt = -1;
+    private long missedAt = -1;
 
     SimulatedNode(SimulatedCluster cluster, String label) {
         this.cluster = cluster;
@@ -66,6 +67,15 @@ final class SimulatedNode implements NodeIdentity {
 
     boolean hasBeenLostFor(Duration time) {
         return isLost() && cluster.loop.now() - lostAt >= time.toNanos();
+    }
+
+    /** Records that a leader has reported one of this node's replicas as silent. */
+    void missed() {
+        missedAt = cluster.loop.now();
+    }
+
+    boolean wasMissedWithin(Duration time) {
+        return missedAt >= 0 && cluster.loop.now() - missedAt < time.toNanos();
     }
 
     boolean isDiskFull() {

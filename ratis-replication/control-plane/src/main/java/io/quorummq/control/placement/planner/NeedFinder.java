@@ -77,9 +77,9 @@ final class NeedFinder {
         }
     }
 
-    /** The worst replica can always be spared: if it is dependable, so are all the others. */
+    /** The worst replica can be spared, unless the planner misses several nodes that the shard's leader does not. */
     private void findSurplus(ShardView shard, List<Need> needs) {
-        if (shard.replicas().size() > cluster.configuredCopies()) {
+        if (shard.replicas().size() > cluster.configuredCopies() && cluster.canSpare(shard, worstReplica(shard))) {
             needs.add(Need.of(Purpose.REMOVE_SURPLUS, shard, worstReplica(shard), false));
         }
     }

@@ -190,6 +190,15 @@ class PlacementTest {
     }
 
     @Test
+    void surplusReplicaStaysWhileThePlannerMissesTwoNodesThatTheLeaderDoesNot() {
+        var cluster = nodes(4).shard("n1", "n2", "n3", "n4")
+                .silentToPlanner(ofMinutes(1), "n3")
+                .silentToPlanner(ofMinutes(1), "n4");
+
+        assertThat(cluster.next()).isEqualTo("none");
+    }
+
+    @Test
     void stepsFollowTheOrderOfUrgency() {
         var cluster = nodesInZones("abcdefghh")
                 .shard("n1", "n8", "n9")

@@ -125,6 +125,16 @@ public final class MoveExecutor implements NodeService {
                             || next.isEmpty()) {
                         return CompletableFuture.<Void>completedFuture(null);
                     }
+                    if (members.size() == 1 && move.isFrom(self)) {
+                        // No member could take over. The move ends with both replicas, and the planner goes on from
+                        // there.
+                        return shard.raft()
+                                .membership()
+                                .change(
+                                        members,
+                                        Stream.concat(members.stream(), next.get().stream())
+                                                .toList());
+                    }
                     return move.isFrom(self)
                             ? LeadershipHandover.start(shard, layout.current().policy())
                             : shard.raft().membership().change(members, next.get());

@@ -110,7 +110,10 @@ final class SafetyChecker {
         // Of two silent replicas, the planner cannot tell which will return.
         Predicate<Member> isLive = member -> !cluster.node(member.label()).hasBeenLostFor(LOSS_NOTICED)
                 && !(move.isFrom(member.label()) && cluster.node(member.label()).wasMissedWithin(LOSS_NOTICED));
-        move.applyTo(members).ifPresent(next -> requireKept(move.shard(), members, next, isLive));
+        layout.dataShard(move.shard())
+                .moveFor(members)
+                .flatMap(valid -> valid.applyTo(members))
+                .ifPresent(next -> requireKept(move.shard(), members, next, isLive));
         Predicate<Layout> excludes =
                 one -> one.policy().isPausedAt(loop.instant().toEpochMilli())
                         || one.runningSplit()

@@ -3,19 +3,22 @@ package io.quorummq.control.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.control.layout.Layout;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.ConfigApplyRequest;
+import io.quorummq.control.protocol.AdminRequests.DrainRequest;
 import io.quorummq.control.protocol.Call;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests a command whose call to a shard's leader fails only long after that leader has been replaced. */
-class HungLeaderTest {
+/** Provokes orders of events that random histories reach too rarely. */
+class ScriptedHistoriesTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @Test
-    void configurationIsDeployedOnTheSuccessor() {
+    void configurationIsDeployedOnTheSuccessorOfALeaderThatHangs() {
         var loop = new EventLoop(1);
         var cluster = new SimulatedCluster(loop);
         cluster.nodes.forEach(SimulatedNode::start);
@@ -37,6 +40,34 @@ class HungLeaderTest {
         hanging.scheduler.pause(LIMIT);
 
         assertThat(completed(loop, applied).faults()).isEmpty();
+    }
+
+    @Test
+    void drainGivesAShardWithOneReplicaAnother() {
+        var cluster = LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> new SimulatedCluster(new EventLoop(seed)))
+                .filter(one -> one.initialLayout(Layout.SINGLE_SHARD).shardCount() == 1)
+                .findFirst()
+                .orElseThrow();
+        var loop = cluster.loop;
+        cluster.nodes.forEach(SimulatedNode::start);
+        for (var node : cluster.nodes.subList(1, cluster.nodes.size())) {
+            loop.runFor(LIMIT);
+            completed(
+                    loop,
+                    leaderOf(cluster, 0)
+                            .shards
+                            .execute(0, Call.of(AdminCommands.DRAIN, new DrainRequest(node.label(), false))));
+        }
+        cluster.node("n1").crash();
+        loop.runFor(LIMIT);
+        completed(loop, leaderOf(cluster, 0).shards.execute(0, Call.of(AdminCommands.SHARD_ADD)));
+        assertThat(cluster.checker.layout().dataShard(1).holders()).containsExactly("n2");
+
+        cluster.node("n1").start();
+        loop.runFor(LIMIT);
+
+        assertThat(cluster.checker.layout().dataShard(1).holders()).contains("n1");
     }
 
     private static SimulatedProcess leaderOf(SimulatedCluster cluster, int shard) {

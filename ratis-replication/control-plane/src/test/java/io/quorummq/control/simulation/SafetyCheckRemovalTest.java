@@ -13,17 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the simulation itself: it compiles the control plane without one safety check, and expects a violation. */
-@EnabledIfSystemProperty(
-        named = "quorummq.test.simulation.mutations",
-        matches = "true",
-        disabledReason = "takes minutes")
+/**
+ * Tests the simulation itself: it compiles the control plane without one safety check, and expects a violation. Some
+ * take minutes to find, so by default it removes only one, and verifies that it can still locate the others.
+ */
 class SafetyCheckRemovalTest {
+    private static final boolean REMOVES_ALL = Boolean.getBoolean("quorummq.test.simulation.mutations");
     private static final Path SOURCES = Path.of("src/main/java/io/quorummq/control");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final int HISTORIES_MAX = 5000;
@@ -44,6 +43,9 @@ class SafetyCheckRemovalTest {
         var source = SOURCES.resolve(type + ".java");
         var text = Files.readString(source);
         assertThat(text).containsOnlyOnce(code);
+        if (!REMOVES_ALL && !invariants.equals(Invariant.ONE_CONFIGURATION.name())) {
+            return;
+        }
         var changed = Files.writeString(classes.resolve(source.getFileName()), text.replace(code, replacement));
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(

@@ -57,7 +57,8 @@ public final class BackgroundTasks {
         var unused = timer.schedule(() -> guarded(work), pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private static void guarded(Runnable work) {
+    /** Runs the task now, and logs whatever it throws as an error. */
+    static void guarded(Runnable work) {
         try {
             work.run();
         } catch (RuntimeException | Error e) {

@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 public interface Scheduler extends Executor {
     long nanoTime();
 
-    /** Returns an executor that passes each task on after a delay. A task that the target rejects is dropped. */
+    /**
+     * Returns an executor that passes each task on after a delay. A task that the target rejects is dropped, and whatever
+     * a task throws is logged as an error.
+     */
     Executor delayed(Duration delay, Executor target);
 
     /** Works like {@link CompletableFuture#orTimeout}. */

@@ -23,7 +23,8 @@ public record SystemScheduler(Executor sharedPool) implements Scheduler {
 
     @Override
     public Executor delayed(Duration delay, Executor target) {
-        return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, target);
+        var delayed = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, target);
+        return task -> delayed.execute(() -> BackgroundTasks.guarded(task));
     }
 
     @Override

@@ -7,14 +7,12 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.thread.BackgroundTasks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
@@ -84,10 +82,7 @@ public final class DataReplicas implements NodeService {
     public void update() {
         if (replicas.size() + 1 < shared.layout().current().shardCount()
                 || replicas.stream().anyMatch(ReplicaLifecycle::needsAttention)) {
-            BackgroundTasks.logFailure(
-                    CompletableFuture.runAsync(
-                            this::tryToAdvance, shared.scheduler().delayed(Duration.ZERO, thread)),
-                    "opening or deleting a replica");
+            shared.scheduler().delayed(Duration.ZERO, thread).execute(this::tryToAdvance);
         }
     }
 

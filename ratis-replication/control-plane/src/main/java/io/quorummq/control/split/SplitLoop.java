@@ -47,7 +47,7 @@ final class SplitLoop implements AutoCloseable {
         var hasMore = false;
         try {
             hasMore = !thread.isShutdown() && task.call();
-        } catch (Exception | Error e) {
+        } catch (Exception e) {
             hasMore = FutureFailure.cause(e) instanceof FencedException; // The next leader continues.
             if (!hasMore && !thread.isShutdown()) {
                 LOG.warn("Task {} failed and will be retried", name, e);

@@ -14,7 +14,6 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.core.tenant.NameRange;
-import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,42 +91,7 @@ public final class ShardCommand implements Runnable {
                 Integer.toString(shard.shard()),
                 Objects.requireNonNullElse(shard.leader(), "none"),
                 shard.upToDate() + " of " + shard.replicas(),
-                shard.shard() == 0 ? unlisted(all) : abbreviate(tenantsOn(shard, all)));
-    }
-
-    private static List<String> tenantsOn(ShardListing.Entry shard, ShardListing all) {
-        return shard.tenants().stream()
-                .map(tenant -> {
-                    var here = rangesOf(tenant, shard);
-                    if (!here.isEmpty()) {
-                        return tenant + " (" + String.join("; ", here) + ")";
-                    }
-                    var isWhole = all.shards().stream()
-                            .allMatch(other -> rangesOf(tenant, other).isEmpty());
-                    return isWhole ? tenant : tenant + " (other names)";
-                })
-                .toList();
-    }
-
-    private static List<String> rangesOf(String tenant, ShardListing.Entry shard) {
-        return shard.ranges().stream()
-                .filter(range -> range.tenant().equals(tenant))
-                .map(range -> range.names().toString())
-                .toList();
-    }
-
-    private static String unlisted(ShardListing all) {
-        var isDefaultListed =
-                all.shards().stream().anyMatch(shard -> shard.tenants().contains(TenantName.DEFAULT.value()));
-        return isDefaultListed ? "all not listed below" : "default, and all not listed below";
-    }
-
-    private static String abbreviate(List<String> tenants) {
-        if (tenants.size() > TENANTS_SHOWN_MAX) {
-            return String.join(", ", tenants.subList(0, TENANTS_SHOWN_MAX)) + " and "
-                    + (tenants.size() - TENANTS_SHOWN_MAX) + " more";
-        }
-        return tenants.isEmpty() ? "-" : String.join(", ", tenants);
+                all.describeTenants(shard, TENANTS_SHOWN_MAX));
     }
 
     @Command(

@@ -4,6 +4,7 @@ package io.quorummq.control.protocol;
 import com.fasterxml.jackson.annotation.JsonGetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorummq.core.tenant.NameRange;
+import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -66,5 +67,36 @@ public record ShardListing(
     /** Returns whether every shard has a leader. */
     public boolean hasLeaders() {
         return shards.stream().allMatch(shard -> shard.leader() != null);
+    }
+
+    /** Names the first tenants of a shard, each with the ranges that the shard has of it, and counts the others. */
+    public String describeTenants(Entry shard, int tenantsMax) {
+        if (shard.shard() == 0) {
+            var isDefaultListed =
+                    shards.stream().anyMatch(other -> other.tenants().contains(TenantName.DEFAULT.value()));
+            return isDefaultListed ? "all not listed below" : "default, and all not listed below";
+        }
+        var shown = shard.tenants().stream()
+                .limit(tenantsMax)
+                .map(tenant -> describe(tenant, shard))
+                .toList();
+        var more = shard.tenants().size() - shown.size();
+        return shown.isEmpty() ? "-" : String.join(", ", shown) + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    private String describe(String tenant, Entry shard) {
+        var here = rangesOf(tenant, shard);
+        if (!here.isEmpty()) {
+            return tenant + " (" + String.join("; ", here) + ")";
+        }
+        var isWhole = shards.stream().allMatch(other -> rangesOf(tenant, other).isEmpty());
+        return isWhole ? tenant : tenant + " (other names)";
+    }
+
+    private static List<String> rangesOf(String tenant, Entry shard) {
+        return shard.ranges().stream()
+                .filter(range -> range.tenant().equals(tenant))
+                .map(range -> range.names().toString())
+                .toList();
     }
 }

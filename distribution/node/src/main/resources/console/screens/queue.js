@@ -31,8 +31,9 @@ function Found({ queue, timeMillis, parameters }) {
   const entry = (tab) =>
     html`<a href=${link("queue", { name, tab: tab.id })} aria-current=${tab === open}>${tab.title}</a>`;
   const topic = html`subscription to <a href=${link("topic", { name: queue.address })}>${queue.address}</a>`;
+  const kind = queue.kind === "subscription" ? topic : queue.kind;
   return html`
-    <${Heading} title=${name} about=${queue.kind === "subscription" ? topic : queue.kind}>
+    <${Heading} title=${name} about=${queue.shard === undefined ? kind : html`${kind} on shard ${queue.shard}`}>
       <${QueueButtons} queue=${queue} timeMillis=${timeMillis} />
     <//>
     ${queue.paused === 1 && html`<p class="notice warn">This queue is paused and delivers no messages.</p>`}

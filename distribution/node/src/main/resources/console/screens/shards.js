@@ -8,6 +8,7 @@ import { Placement } from "../parts/placement.js";
 import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
 import { figures, Table } from "../parts/table.js";
 import { TransferButton } from "../parts/transfer.js";
+import { useQuery } from "../query.js";
 import { isArriving, isSharded, leaderOf, replicasOf } from "../shards.js";
 
 const isHealthy = (replica) =>
@@ -41,6 +42,7 @@ const SHARD_COLUMNS = [
   { title: "Tenants", cell: ({ tenants }) => (tenants === undefined ? "All others" : number(tenants)), look: "figure" },
   figures("Term", (shard) => shard.term),
 ];
+const TENANT_COLUMNS = [SHARD, { title: "Tenants", cell: (shard) => shard.tenants, look: "text" }];
 const REPLICA_COLUMNS = [
   SHARD,
   { title: "Node", cell: (replica) => replica.id },
@@ -51,6 +53,12 @@ const REPLICA_COLUMNS = [
   { title: "State", cell: (replica) => replica.state, look: "text" },
 ];
 
+function TenantsAndRanges() {
+  const query = useQuery("DescribeShardTenants");
+  const table = ({ shardList }) => html`<${Table} columns=${TENANT_COLUMNS} rows=${shardList} />`;
+  return html`<${Card} title="Tenants and ranges"><${Answered} query=${query}>${table}<//><//>`;
+}
+
 export function Shards({ cluster, session }) {
   const outboxes = useOutboxes(session, cluster.data);
   const transfer = {
@@ -59,6 +67,7 @@ export function Shards({ cluster, session }) {
   };
   const tables = (status) => html`
     <${Card}><${Table} columns=${SHARD_COLUMNS} rows=${status.shards.map((shard) => summaryOf(shard, status.placement))} /><//>
+    ${session.administrator && html`<${TenantsAndRanges} />`}
     ${status.placement && html`<${Placement} placement=${status.placement} />`}
     ${session.administrator && isSharded(status) && html`<${Outboxes} query=${outboxes} />`}
     <${Card} title="Replicas"><${Table} columns=${[...REPLICA_COLUMNS, transfer]} rows=${replicasOf(status)} /><//>`;

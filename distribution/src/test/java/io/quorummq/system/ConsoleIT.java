@@ -536,8 +536,10 @@ final class ConsoleIT {
                 .awaitText(here.label() + " leader", "3 queues")
                 .awaitNoText("hard");
         logIn(here, OPERATOR).awaitText(here.label() + " leader of shards 0, 1");
-        browser.chooseTenant("initech").click("Queues").awaitText("reports").chooseTenant("default");
+        browser.chooseTenant("initech").click("Queues").click("reports").awaitText("queue on shard 1");
+        browser.click("Queues").chooseTenant("default");
         browser.click("Shards")
+                .awaitText("Shard 0 default, and all not listed below", "Shard 1 initech")
                 .awaitText("Shard 0 healthy", "Shard 1 healthy " + here.label() + " 3 of 3 1")
                 .screenshot("shards");
         browser.awaitText("No messages are waiting to be forwarded")

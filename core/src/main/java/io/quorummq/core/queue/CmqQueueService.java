@@ -190,9 +190,15 @@ public final class CmqQueueService {
     /** Returns whether the cluster has several shards and the caller is an operator, who alone may know about them. */
     public boolean seesShards() {
         return broker().tenants()
-                .filter(tenants ->
-                        isOperator(tenants) && directory.apply(tenants).shardCount() > 1)
+                .filter(tenants -> directory.apply(tenants).shardCount() > 1 && isOperator(tenants))
                 .isPresent();
+    }
+
+    /** Returns the number of the shard that has these queues, if the caller {@linkplain #seesShards may know it}. */
+    public Optional<Integer> visibleShard() {
+        return broker().tenants()
+                .filter(tenants -> seesShards())
+                .map(tenants -> tenants.ownership().shard());
     }
 
     /** Returns the interface for creating and deleting tenants. Fails as {@link #tenants} does. */

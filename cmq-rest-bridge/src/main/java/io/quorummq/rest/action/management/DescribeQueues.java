@@ -34,7 +34,11 @@ public final class DescribeQueues implements Action {
                 .filter(queue -> topic.isEmpty() || isOfTopic(queue.definition(), topic.get()))
                 .sorted(isMerged ? order.thenComparing(QueueSummary::name, String.CASE_INSENSITIVE_ORDER) : order)
                 .toList();
-        return listing.page("queueList", all, QueueSummary::name, DescribeQueues::members)
+        var shard = queues.visibleShard();
+        return listing.page("queueList", all, QueueSummary::name, queue -> {
+                    var members = members(queue);
+                    return shard.isPresent() ? members.put("shard", shard.get()) : members;
+                })
                 .completedReply();
     }
 

@@ -132,6 +132,7 @@ final class QueueAdmin implements AutoCloseable {
         var settings = new TreeMap<>(callWithRetry("show " + queue, client -> client.queueAttributes(queue))
                 .members());
         settings.keySet().removeIf(name -> name.toLowerCase(Locale.ROOT).endsWith("msgnum") || name.endsWith("Time"));
+        settings.remove("shard"); // A split changes it.
         return settings;
     }
 

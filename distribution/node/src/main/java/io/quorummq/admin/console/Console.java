@@ -154,6 +154,7 @@ public final class Console implements Request.Handler, AutoCloseable {
             case "SetNear" -> cluster.setNear(user, other, form.getOrDefault("near", ""));
             case "TransferLeadership" ->
                 cluster.transferLeadership(user, form.getOrDefault("node", ""), form.getOrDefault("shard", "0"));
+            case "DescribeShardTenants" -> cluster.listShardTenants(user);
             case "DescribeOutboxes" -> cluster.listOutboxes(user);
             default -> actions.call(call, user, form, exchange);
         };

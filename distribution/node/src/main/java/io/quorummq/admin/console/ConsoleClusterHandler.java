@@ -28,7 +28,7 @@ import org.eclipse.jetty.http.HttpStatus;
 
 /**
  * Implements the console calls that concern the cluster itself: node status and, for administrators, user management,
- * leadership transfers and outboxes.
+ * leadership transfers, the tenants of the shards and outboxes.
  */
 public final class ConsoleClusterHandler {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(15);
@@ -36,6 +36,8 @@ public final class ConsoleClusterHandler {
     private static final Duration TRANSFER_MAX = Duration.ofMinutes(2);
     /** The status is shown without the placement if that takes longer. */
     private static final Duration PLACEMENT_MAX = Duration.ofSeconds(3);
+
+    private static final int TENANTS_SHOWN_MAX = 100;
 
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
     private final ToIntFunction<TenantName> shardOf;
@@ -158,6 +160,18 @@ public final class ConsoleClusterHandler {
                     }
                     return JsonCodec.bytes(response);
                 });
+    }
+
+    /** Names the tenants and ranges of each shard, as {@code shard list} does. */
+    CompletableFuture<byte[]> listShardTenants(Credential by) {
+        requireAdministrator(by, "Listing the tenants of the shards");
+        return send(Call.of(AdminCommands.SHARD_LIST)).thenApply(listing -> {
+            var rows = listing.shards().stream()
+                    .map(shard -> Map.<String, Object>of(
+                            "shard", shard.shard(), "tenants", listing.describeTenants(shard, TENANTS_SHOWN_MAX)))
+                    .toList();
+            return Json.bytes(Map.of("shardList", rows));
+        });
     }
 
     /** Lists the outboxes, which name the queues of all tenants. */

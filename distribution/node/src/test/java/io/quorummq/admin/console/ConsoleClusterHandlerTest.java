@@ -76,6 +76,7 @@ final class ConsoleClusterHandlerTest {
         var user = new Credential("user", "key", null, null, new TenantName("acme"));
 
         assertThatThrownBy(() -> handler.transferLeadership(user, "n2", "0")).hasMessageContaining("requires the role");
+        assertThatThrownBy(() -> handler.listShardTenants(user)).hasMessageContaining("requires the role");
         assertThatThrownBy(() -> handler.listOutboxes(user)).hasMessageContaining("requires the role");
         assertThatThrownBy(() -> handler.setNear(user, "user", "orders")).hasMessageContaining("requires the role");
     }

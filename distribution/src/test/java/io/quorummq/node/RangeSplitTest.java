@@ -10,16 +10,29 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cli.InProcessCommand;
+import io.quorummq.cli.RootCommand;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.cli.SpreadTenant;
+import io.quorummq.cli.cluster.ShardCommand;
+import io.quorummq.cluster.PeerConnector;
 import io.quorummq.config.Port;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
@@ -40,13 +53,18 @@ final class RangeSplitTest {
             new BrokerXmlEditor(cluster.home("n1").directory()).replace("protocols=CORE,AMQP", "$0,MQTT");
             cluster.start("n1");
             cluster.command("tenant", "create", "acme");
-            assertThat(failure(cluster, "shard split --tenant=acme --prefix=h")).contains("acme spread=1");
+            tenantIsSpreadOnlyWithConsent(cluster);
+            failedSplitDoesNotSpreadTheTenant(cluster);
             SpreadTenant.allow(cluster, "acme");
             var acme = new SplitTenant(cluster, "acme");
             acme.fill();
+            assertThat(cluster.command("queue", "show", "leases", "--tenant=acme"))
+                    .doesNotContain("shard");
 
             splitNeedsTransactionsToEndAndConsumersToBeConfirmed(cluster, acme);
             partIsSplitAgain(cluster);
+            assertThat(acme.call("GetQueueAttributes queueName=history").members())
+                    .doesNotContainKey("shard");
             impossibleChangesAreRejected(cluster);
             acme.verifyAfterCommit();
             cluster.node("n1").advanceClock(Duration.ofSeconds(901));
@@ -55,6 +73,37 @@ final class RangeSplitTest {
             defaultTenantIsSplit(cluster);
             tenantIsDeletedOnlyIfAllOfItsShardsAreEmpty(cluster, acme);
         }
+    }
+
+    private static void tenantIsSpreadOnlyWithConsent(ShardedCluster cluster) {
+        var split = "shard split --tenant=acme --prefix=h";
+        for (var options : List.of("", " --yes", " --dry-run")) {
+            var result = answering(Optional::empty, cluster, split + options);
+            assertThat(result.exitCode()).isOne();
+            assertThat(result.output()).contains("tenant set acme spread=1", "--spread");
+        }
+        var declined = answering(() -> Optional.of(false), cluster, split + " --yes");
+        assertThat(declined.exitCode()).isOne();
+        assertThat(declined.output()).contains("cannot be undone", "tenant acme was not changed");
+        assertThat(cluster.command((split + " --spread --dry-run").split(" ", -1)))
+                .contains("Would spread tenant acme", "names with prefix h");
+
+        assertThat(tenants(cluster, 0).get(ACME).isSpread()).isFalse();
+    }
+
+    private static void failedSplitDoesNotSpreadTheTenant(ShardedCluster cluster) throws IOException {
+        var accepted = answering(() -> Optional.of(true), cluster, "shard split --tenant=acme --prefix=");
+
+        assertThat(accepted.exitCode()).isOne();
+        assertThat(accepted.output()).contains("Spreading tenant acme", "the range has all names");
+        assertThat(tenants(cluster, 0).get(ACME).isSpread()).isFalse();
+
+        var copy = cluster.home("n1").data().resolve("split-1");
+        Files.createDirectories(copy.resolve("manifest-unreadable"));
+        assertThat(failure(cluster, "shard split --tenant=acme --prefix=h --spread"))
+                .contains("the split was cancelled", "Tenant acme is not spread");
+        assertThat(tenants(cluster, 0).get(ACME).isSpread()).isFalse();
+        await().atMost(PATIENCE).until(() -> Files.notExists(copy));
     }
 
     private static void splitNeedsTransactionsToEndAndConsumersToBeConfirmed(ShardedCluster cluster, SplitTenant acme)
@@ -86,6 +135,8 @@ final class RangeSplitTest {
         assertThat(queuesOn(cluster, 2)).containsExactlyInAnyOrder("acme.halves", "acme.history");
         assertThat(cluster.command("shard", "list"))
                 .contains("acme (names from delays to h; names from i to o)", "acme (names with prefix h)");
+        assertThat(cluster.command("queue", "show", "history", "--tenant=acme")).containsPattern("(?m)^shard +2$");
+        assertThat(cluster.command("queue", "show", "copies", "--tenant=acme")).containsPattern("(?m)^shard +0$");
         await("the home to hear of the second split")
                 .atMost(PATIENCE)
                 .until(() -> tenants(cluster, 0).get(ACME).shardOf("history") == 2);
@@ -104,16 +155,18 @@ final class RangeSplitTest {
 
     private static void defaultTenantIsSplit(ShardedCluster cluster) throws Exception {
         cluster.command("queue", "create", "plant.orders");
-        SpreadTenant.allow(cluster, "default");
         useMqtt(cluster, "device", false, client -> {
             client.publish("plant/state", "moves".getBytes(UTF_8), 1, true);
             client.publish("yard/state", "stays".getBytes(UTF_8), 1, true);
             client.subscribe("plant/+/alarm", 1);
         });
-        assertThat(failure(cluster, "shard split --tenant=default --prefix=plant.o --yes"))
+        assertThat(failure(cluster, "shard split --tenant=default --prefix=plant.o --yes --spread"))
                 .contains("would miss the messages");
 
-        assertThat(SpreadTenant.splitOff(cluster, "default", "plant")).isEqualTo(3);
+        assertThat(cluster.command("shard", "split", "--tenant=default", "--prefix=plant", "--spread", "--yes"))
+                .contains("Spreading tenant default", "Tenant default (names with prefix plant) is on shard 3");
+        cluster.leaderOf(0);
+        cluster.leaderOf(3);
 
         assertThat(queuesOn(cluster, 3)).containsExactly("plant.orders");
         assertThat(queuesOn(cluster, 0)).contains("DLQ").doesNotContain("plant.orders");
@@ -175,6 +228,24 @@ final class RangeSplitTest {
         var result = cluster.commandOn("n1", command.split(" ", -1));
         assertThat(result.exitCode()).as(result.output()).isNotZero();
         return result.output();
+    }
+
+    /** Runs a shard command for a user who gives the answer. The output includes the question. */
+    private static InProcessCommand answering(
+            Supplier<Optional<Boolean>> answer, ShardedCluster cluster, String command) {
+        var text = new StringWriter();
+        var out = new PrintWriter(text, true);
+        var words = new ArrayList<>(List.of(command.split(" ", -1)));
+        words.add("--home=" + cluster.home("n1").directory());
+        var shard = new ShardCommand(new PeerConnector(), Poller.SYSTEM, question -> {
+            out.println(question);
+            return answer.get();
+        });
+        var exitCode = RootCommand.commandLine(words, Map.of("shard", () -> shard))
+                .setOut(out)
+                .setErr(out)
+                .execute(words.toArray(String[]::new));
+        return new InProcessCommand(exitCode, text.toString());
     }
 
     private static Tenants tenants(ShardedCluster cluster, int shard) {

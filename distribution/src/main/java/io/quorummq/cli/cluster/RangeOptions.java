@@ -14,7 +14,7 @@ public final class RangeOptions {
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
-            description = "Move only the names that begin with this text, in any case. The tenant must have spread=1")
+            description = "Move only the names that begin with this text, in any case")
     private @Nullable String prefix;
 
     @Option(names = "--from", paramLabel = "NAME", description = "Move only this name and those that sort after it")

@@ -4,6 +4,7 @@ package io.quorummq.cli.cluster;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.TextTable;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.AdminCommands;
@@ -12,7 +13,6 @@ import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.ShardListing;
-import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
@@ -41,11 +41,17 @@ public final class ShardCommand implements Runnable {
 
     private final ClusterConnector connector;
     private final Poller poller;
+    private final ConfirmationPrompt prompt;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     public ShardCommand(ClusterConnector connector, Poller poller) {
+        this(connector, poller, ConfirmationPrompt.ofTerminal());
+    }
+
+    public ShardCommand(ClusterConnector connector, Poller poller, ConfirmationPrompt prompt) {
+        this.prompt = prompt;
         this.connector = connector;
         this.poller = poller;
     }
@@ -194,6 +200,11 @@ public final class ShardCommand implements Runnable {
                     String tenant,
             @Mixin RangeOptions names,
             @Option(
+                            names = "--spread",
+                            description =
+                                    "Spread the tenant without asking, if a range of its names moves. This cannot be undone")
+                    boolean maySpread,
+            @Option(
                             names = "--yes",
                             description =
                                     "Split even if that separates consumers from their queues, or logins from their MQTT sessions")
@@ -201,27 +212,10 @@ public final class ShardCommand implements Runnable {
             @Option(names = "--dry-run", description = "Check that the split is possible, and change nothing")
                     boolean isDryRun)
             throws InterruptedException {
-        var out = spec.commandLine().getOut();
         var range = names.range(spec.commandLine()).map(NameRange::text).orElse(null);
         var request = new SplitRequest(tenant, range, isConfirmed, isDryRun);
         try (var session = connector.open(home.home())) {
-            var started = session.client().call(Call.of(AdminCommands.SHARD_SPLIT, request));
-            out.println((isDryRun ? "Would move " : "Moving ") + SplitFollower.plan(started));
-            if (isDryRun) {
-                return 0;
-            }
-            var ended = new SplitFollower(session.client(), poller, out).follow(started);
-            if (ended.isPresent() && ended.get().step() == SplitStep.FINISHED) {
-                out.println("Tenant " + started.subject() + " is on shard " + started.target());
-                return 0;
-            }
-            spec.commandLine()
-                    .getErr()
-                    .println("quorummq: "
-                            + ended.map(split -> "the split was cancelled, and tenant " + split.subject()
-                                            + " stays on shard " + split.source() + ": " + split.reason())
-                                    .orElse("the split has ended and another has begun: see 'quorummq shard list'"));
-            return CliErrorHandler.FAILED;
+            return new SplitRunner(session.client(), poller, spec.commandLine(), request).run(maySpread, prompt);
         }
     }
 }

@@ -21,6 +21,7 @@ import io.quorummq.control.protocol.AdminRequests.RevisionRequest;
 import io.quorummq.control.protocol.AdminRequests.SetCredentialRequest;
 import io.quorummq.control.protocol.AdminRequests.ShardTransferRequest;
 import io.quorummq.control.protocol.AdminRequests.SplitRequest;
+import io.quorummq.control.protocol.AdminRequests.SpreadRequest;
 import io.quorummq.control.protocol.AdminRequests.StatusRequest;
 import io.quorummq.control.protocol.AdminRequests.ZoneRequest;
 import io.quorummq.core.credential.Credential;
@@ -86,6 +87,10 @@ public final class AdminCommands {
     /** Responds when the split has begun. */
     public static final CommandType<SplitRequest, SplitStatus> SHARD_SPLIT = CommandType.audited(
             "shard-split", Target.METADATA_LEADER, SplitRequest.class, SplitStatus.class, Duration.ofSeconds(30));
+
+    /** Works like {@code tenant set spread=1}, for a command that has no credential. */
+    public static final CommandType<SpreadRequest, Empty> TENANT_SPREAD = CommandType.audited(
+            "tenant-spread", Target.METADATA_LEADER, SpreadRequest.class, Empty.class, Duration.ofSeconds(30));
 
     /** Reports the split that is running or ended last. */
     public static final CommandType<Empty, SplitStatus> SHARD_SPLIT_STATUS = CommandType.reading(

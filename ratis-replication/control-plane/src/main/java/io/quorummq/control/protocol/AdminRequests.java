@@ -36,6 +36,9 @@ public final class AdminRequests {
      */
     public record SplitRequest(String tenant, @Nullable String range, boolean isConfirmed, boolean isDryRun) {}
 
+    /** Allows splits inside a tenant, or with {@code cancel} forbids them again. */
+    public record SpreadRequest(String tenant, boolean cancel) {}
+
     /** Names the outbox that a shard has for an address. */
     public record OutboxRequest(int shard, String name) {}
 

@@ -11,13 +11,19 @@ import io.quorummq.control.placement.NewShardCheck;
 import io.quorummq.control.placement.NewShardRules;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.SplitRequest;
+import io.quorummq.control.protocol.AdminRequests.SpreadRequest;
 import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.control.protocol.Target;
 import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.core.CmqException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.tenant.NameRange;
@@ -28,6 +34,7 @@ import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes the commands that start a split and that report on the last one. */
+/** Executes the commands that spread a tenant for a split, start a split, and report on the last one. */
 public record SplitCommandHandler(
         Shards shards,
         ReplicatedLayout layout,
@@ -48,6 +55,10 @@ public record SplitCommandHandler(
         implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommandHandler.class);
 
+    private static final CommandType<SpreadRequest, Empty> SPREAD_AT_HOME = CommandType.writing(
+            "tenant-spread-home", Target.SHARD_LEADER, SpreadRequest.class, Empty.class, Duration.ofSeconds(20));
+
+    private static final int SPREAD_COMMAND_LEVEL = 5;
     private static final int SHOWN_CHARACTERS_MAX = 80;
     private static final int BOUND_CHARACTERS_MAX = 256;
 
@@ -55,7 +66,31 @@ public record SplitCommandHandler(
     public List<CommandHandler<?, ?>> commands() {
         return List.of(
                 CommandHandler.of(AdminCommands.SHARD_SPLIT, (request, context) -> split(request, context.files())),
-                CommandHandler.of(AdminCommands.SHARD_SPLIT_STATUS, (request, context) -> status()));
+                CommandHandler.of(AdminCommands.SHARD_SPLIT_STATUS, (request, context) -> status()),
+                CommandHandler.of(AdminCommands.TENANT_SPREAD, (request, context) -> spread(request)),
+                CommandHandler.of(SPREAD_AT_HOME, SplitCommandHandler::spreadAtHome));
+    }
+
+    private CompletableFuture<Empty> spread(SpreadRequest request) throws PeerRejectedException {
+        var tenant = checkedTenant(request.tenant());
+        if (!level.allows(SPREAD_COMMAND_LEVEL)) {
+            throw new PeerRejectedException("a split can spread a tenant only at feature level " + SPREAD_COMMAND_LEVEL
+                    + "; upgrade every node, or run 'quorummq tenant set " + tenant + " spread=1' first");
+        }
+        return shards.execute(layout.current().shardOf(tenant), Call.of(SPREAD_AT_HOME, request));
+    }
+
+    private static CompletableFuture<Empty> spreadAtHome(SpreadRequest request, CommandContext context) {
+        return context.leader()
+                .engine()
+                .tenants()
+                .spread(new TenantName(request.tenant()), !request.cancel())
+                .toCompletableFuture()
+                .thenApply(stored -> Empty.INSTANCE)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        FutureFailure.cause(failure) instanceof CmqException rejection
+                                ? new PeerRejectedException(String.valueOf(rejection.getMessage()))
+                                : failure));
     }
 
     private CompletableFuture<SplitStatus> split(SplitRequest request, LeaderFiles files) throws PeerRejectedException {

@@ -53,6 +53,9 @@ public interface FeatureLevel {
     /** The level at which a forwarded message counts its hops, and a dead letter can bypass the owner's diverts. */
     int HOP_COUNT = 5;
 
+    /** The level at which a connection consumes the queues of other shards, and a transaction may have branches on them. */
+    int REMOTE_CONSUMERS = 5;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

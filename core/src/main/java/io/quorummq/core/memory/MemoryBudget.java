@@ -38,7 +38,10 @@ public record MemoryBudget(long heapBytes, long nodeHeapBytes) {
         /** Responses to CMQ requests that their clients have not yet read. */
         RESPONSES(4),
         /** The IDs used for duplicate detection. */
-        DUPLICATE_IDS(4);
+        DUPLICATE_IDS(4),
+
+        /** Messages of other shards' queues that consumers have not settled, and replies on their way to other shards. */
+        MESSAGES_IN_TRANSIT(4);
 
         private final int percent;
 

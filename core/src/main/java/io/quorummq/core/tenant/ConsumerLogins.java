@@ -6,8 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One shard's memory of which logins consume which queues and topics over JMS, AMQP, STOMP and MQTT. Such a consumer
- * works only on the shard that serves its login. A consumer is recorded if the tenant of its queue is spread, or if a
+ * One shard's memory of which logins consume which queues and topics over JMS, AMQP, STOMP and MQTT. An MQTT subscriber works only on the shard that serves its login, and so does every consumer below feature level 5. A consumer is recorded if the tenant of its queue is spread, or if a
  * split of another tenant would move its login, as for an operator. No method blocks, and all work after the engine has
  * stopped.
  */

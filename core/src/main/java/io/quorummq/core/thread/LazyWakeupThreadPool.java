@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,7 @@ public final class LazyWakeupThreadPool extends AbstractExecutorService {
     private boolean isWatched;
     private int quietLooks;
     private int awake;
+    private int extraThreads;
 
     private boolean isShutdown;
 
@@ -79,7 +81,7 @@ public final class LazyWakeupThreadPool extends AbstractExecutorService {
     private @Nullable Thread activateWorker() {
         var worker = idle.pollLast();
         if (worker == null) {
-            if (workers.size() >= threadsMax) {
+            if (workers.size() - extraThreads >= threadsMax) {
                 return null;
             }
             worker = new Worker();
@@ -146,6 +148,23 @@ public final class LazyWakeupThreadPool extends AbstractExecutorService {
                 LockSupport.unpark(activateWorker());
             }
         }
+    }
+
+    /**
+     * Runs a call that waits for another process, and raises the maximum size by one meanwhile. That process may itself be waiting
+     * for a task of this pool.
+     */
+    public <T> T withExtraThread(Callable<T> wait) throws Exception {
+        changeExtraThreads(1);
+        try {
+            return wait.call();
+        } finally {
+            changeExtraThreads(-1);
+        }
+    }
+
+    private synchronized void changeExtraThreads(int change) {
+        extraThreads += change;
     }
 
     /** Returns the number of worker threads. */

@@ -158,6 +158,7 @@ final class ShardReplica implements ManagedReplica {
                 featureLevel());
         broker.serveBehind(shared.ports().gateway(), shard.number());
         broker.outboxes().connect(shared.transport());
+        broker.remote().connect(shared.transport());
         broker.pushTo(shared.pusher().withClock(shard.queueClock()));
         return broker;
     }

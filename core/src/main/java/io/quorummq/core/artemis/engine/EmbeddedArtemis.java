@@ -17,6 +17,7 @@ import io.quorummq.core.artemis.feature.management.HistorySampler;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.push.PushQueues;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.gateway.Gateway;
@@ -165,7 +166,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         accounts,
                         () -> context.part(MqttEngine.class).sessionOwners(),
                         context.clock(),
-                        context.level()),
+                        context.level(),
+                        () -> remote().isEnabled()),
                 new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock()),
                 new LoadSampler(server, security.owners(), queues.deferred(), System::nanoTime),
                 creationTimes,
@@ -197,6 +199,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         sendPolicy,
                         server.repeatedSends(),
                         settings.limits().max(ResourceLimit.QUEUES)),
+                new RemoteEngine(server, context, security.owners(), server.answers(), server.unreadable()),
                 new ForeignAddressGuard(server, security.owners()),
                 new ConfigurationReloader(server, context, authorization, configuration));
     }
@@ -245,6 +248,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         ConsumerRejections::reject,
                         settings.readCoalescing(),
                         server.admission()::ratesOf,
+                        () -> remote().isEnabled(),
                         context.part(ResourceLimitEngine.class),
                         context.budget()));
     }
@@ -355,6 +359,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Returns the component that forwards messages between the shards of spread tenants. */
     public OutboxEngine outboxes() {
         return context.part(OutboxEngine.class);
+    }
+
+    /** Returns the component that lets clients consume the queues of other shards. */
+    public RemoteEngine remote() {
+        return context.part(RemoteEngine.class);
     }
 
     /** Returns the component that applies configuration changes while the engine runs. */

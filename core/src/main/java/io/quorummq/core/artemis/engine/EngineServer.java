@@ -3,6 +3,9 @@ package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
+import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
@@ -11,10 +14,13 @@ import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.LargeConversionLimiter;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
+import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
+import io.quorummq.core.artemis.protocol.session.TenantSession;
+import io.quorummq.core.artemis.protocol.stomp.StompSubscriptions;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.queue.catalog.AbandonedTemporaryAddresses;
@@ -26,6 +32,7 @@ import io.quorummq.core.artemis.queue.consumer.UnconvertibleMessagePlugin;
 import io.quorummq.core.artemis.queue.delay.DelayAwareMirror;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.OpenWireCallerTracker;
 import io.quorummq.core.artemis.security.xa.SessionResourceManager;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
@@ -42,6 +49,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -119,7 +127,11 @@ final class EngineServer extends TenantSessionServer {
         this.openWireClients = new OpenWireCallerTracker(this, security);
         this.owners = new XaOwnerRegistry(security, configuration.getManagementAddress(), this::getStorageManager);
         this.storage = storage;
-        this.returning = new SuspendedConsumers(this, security::tenantOf);
+        this.returning = new SuspendedConsumers(
+                this,
+                security::tenantOf,
+                (session, consumer, queue) ->
+                        session instanceof TenantSession client && client.restoresRemotely(consumer, queue));
         this.security = security;
         this.context = context;
         this.repeatedSends =
@@ -307,7 +319,8 @@ final class EngineServer extends TenantSessionServer {
     /** Returns null while there is no post office, like {@link #locateQueue(SimpleString)}. */
     @Override
     public @Nullable AddressInfo getAddressInfo(SimpleString address) {
-        return getPostOffice() == null ? null : super.getAddressInfo(address);
+        var known = getPostOffice() == null ? null : super.getAddressInfo(address);
+        return known != null ? known : StompSubscriptions.remoteAddressOfThisThread(address);
     }
 
     /**
@@ -321,7 +334,12 @@ final class EngineServer extends TenantSessionServer {
         if (client != null && queue != null && !security.isVisibleTo(user, queue.getAddress())) {
             throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(name);
         }
-        if (client != null && queue == null) {
+        var remote = remoteNamesOf(client).filter(names -> names.mayBeRemote(name));
+        if (remote.isPresent()) {
+            remote.get().deleteQueue(name, false);
+            return;
+        }
+        if (client != null && queue == null && !(client instanceof DelegatedLogin)) {
             security.requireLocal(user, name);
         }
         super.destroyQueue(name, client);
@@ -330,7 +348,12 @@ final class EngineServer extends TenantSessionServer {
     /** Removes an address. OpenWire would ignore that a topic of another shard is missing here. */
     @Override
     public void removeAddressInfo(SimpleString name, @Nullable SecurityAuth client, boolean force) throws Exception {
-        if (client != null && getAddressInfo(name) == null) {
+        var remote = remoteNamesOf(client).filter(names -> names.isRemote(name));
+        if (remote.isPresent()) {
+            remote.get().deleteAddress(name, force);
+            return;
+        }
+        if (client != null && getAddressInfo(name) == null && !(client instanceof DelegatedLogin)) {
             security.requireLocal(CredentialSecurityManager.idOf(client), name);
         }
         super.removeAddressInfo(name, client, force);
@@ -345,6 +368,12 @@ final class EngineServer extends TenantSessionServer {
         } else {
             super.removeAddressInfo(name, client);
         }
+    }
+
+    private Optional<RemoteNames> remoteNamesOf(@Nullable SecurityAuth client) {
+        return client == null
+                ? Optional.empty()
+                : context.part(RemoteEngine.class).namesOf(client);
     }
 
     AbandonedTemporaryAddresses abandonedAddresses() {
@@ -416,8 +445,15 @@ final class EngineServer extends TenantSessionServer {
 
     @Override
     SessionCallback wrapCallback(SessionCallback callback) {
+        UnconvertibleMessageHandler unconvertible = (consumer, ref, reason) -> {
+            if (consumer instanceof RemoteConsumer remote) {
+                remote.onUnconvertible(ref, reason);
+            } else {
+                unreadable.handleUnconvertible(consumer, ref, reason);
+            }
+        };
         return new ConvertingCallback(
-                callback, unreadable, requestIds, attempts, returning::suspend, conversions, duplicates);
+                callback, unconvertible, requestIds, attempts, returning::suspend, conversions, duplicates);
     }
 
     /** Returns the tracker of core consumers whose queue was deleted. */
@@ -429,6 +465,7 @@ final class EngineServer extends TenantSessionServer {
         return unreadable;
     }
 
+    @Override
     RequestIdTranslator requestIds() {
         return requestIds;
     }

@@ -3,12 +3,14 @@ package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
 import io.quorummq.core.artemis.protocol.session.ClientAdmission;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.SessionSecurityStore;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,11 +52,13 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
         super(configuration, null, security);
         this.security = security;
         this.sendPolicy = new SendPolicy(this, context, sendLimits);
-        this.admission = new ClientAdmission(this, context, security, sendPolicy);
+        this.admission = new ClientAdmission(this, context, security, sendPolicy, this::requestIds);
     }
 
     /** Wraps a protocol's session callback. The session delivers messages through the returned callback. */
     abstract SessionCallback wrapCallback(SessionCallback callback);
+
+    abstract RequestIdTranslator requestIds();
 
     SendPolicy sendPolicy() {
         return sendPolicy;
@@ -118,7 +122,8 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
         }
         // Artemis' own MQTT handler commits every send and acknowledgement, but the one that replaces it does not.
         var isMqtt = connection instanceof MQTTConnection;
-        var converting = callback == null ? null : wrapCallback(callback);
+        // The client's own shard converts the messages of a delegated login.
+        var converting = callback == null || connection instanceof DelegatedLogin ? callback : wrapCallback(callback);
         callBrokerSessionPlugins(plugin -> plugin.beforeCreateSession(
                 name,
                 username,

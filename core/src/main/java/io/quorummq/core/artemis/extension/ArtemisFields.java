@@ -56,6 +56,7 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
 import org.apache.activemq.artemis.protocol.amqp.connect.mirror.AckManager;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.selector.filter.BooleanExpression;
 import org.apache.activemq.artemis.selector.filter.LogicExpression;
 import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
@@ -103,6 +104,10 @@ public final class ArtemisFields {
     public static final VarHandle TRANSACTION_OPERATIONS = handle(TransactionImpl.class, "operations", List.class);
     public static final VarHandle TRANSACTION_IS_STORED =
             handle(TransactionImpl.class, "containsPersistent", boolean.class);
+    public static final VarHandle TRANSACTION_STORE_OPERATIONS =
+            handle(TransactionImpl.class, "storeOperations", List.class);
+    public static final VarHandle TRANSACTION_DEFERRED =
+            handle(TransactionImpl.class, "delayedRunnable", Runnable.class);
     public static final PrivateField TRANSACTION_ID = named(TransactionImpl.class, "id");
     public static final VarHandle CONNECTION_EXECUTOR =
             handle(AbstractRemotingConnection.class, "executor", Executor.class);
@@ -158,6 +163,13 @@ public final class ArtemisFields {
             OPENWIRE_CONNECTION.map(type -> named(type, "openWireActor"));
     public static final Optional<PrivateField> OPENWIRE_AUTO_READ =
             OPENWIRE_CONNECTION.map(type -> named(type, "autoRead"));
+
+    public static final Optional<PrivateField> OPENWIRE_WINDOW = optionalType(
+                    "org.apache.activemq.artemis.core.protocol.openwire.amq.AMQConsumer")
+            .map(type -> named(type, "currentWindow"));
+
+    /** The credit of a consumer's link, less the messages that are about to be written. */
+    public static final VarHandle AMQP_LINK_CREDITS = handle(ProtonServerSenderContext.class, "credits", int.class);
 
     // Messages and selectors
     public static final VarHandle CORE_PROPERTIES_POSITION = handle(CoreMessage.class, "propertiesLocation", int.class);

@@ -36,7 +36,7 @@ final class ClientLogin {
         return new ClientLogin(credential, key, null, remoteAddress);
     }
 
-    /** Creates the login of an external user. It has no key, and its {@link ExternalLogin} keeps the password. */
+    /** Creates a login without a key, for a user that a directory or another shard has authenticated. */
     static ClientLogin ofExternal(Credential credential, @Nullable String remoteAddress) {
         return new ClientLogin(credential, "", null, remoteAddress);
     }

@@ -91,6 +91,14 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
             @Nullable String password,
             @Nullable RemotingConnection connection,
             @Nullable String securityDomain) {
+        if (connection instanceof DelegatedLogin delegated) {
+            return delegated.account().isEmpty()
+                    ? INTERNAL
+                    : credentials
+                            .findAccount(delegated.account())
+                            .map(known -> subjectOf(ClientLogin.ofExternal(known, connection.getRemoteAddress())))
+                            .orElse(null);
+        }
         var credential = user == null ? null : credentials.find(user).orElse(null);
         var external = credential == null ? ConnectionLogins.of(connection) : null;
         if (connection != null && external != null) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
+import io.quorummq.core.artemis.feature.remote.Decisions;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.tenant.TenantName;
@@ -57,6 +58,7 @@ final class MessagePruner implements LoaderCallback {
                     JournalRecordIds.PAGE_CURSOR_COUNTER_INC,
                     JournalRecordIds.PAGE_CURSOR_PENDING_COUNTER -> isOfDroppedQueue(record);
             case JournalRecordIds.DUPLICATE_ID -> !keptAddresses.test(addressOfDuplicateId(record));
+            case Decisions.RECORD_TYPE -> side.isNewShard(); // The owners know the coordinator by its number.
             case JournalRecordIds.HEURISTIC_COMPLETION -> !side.keeps(TenantName.DEFAULT); // Only operators see these.
             default -> !side.keeps(TenantName.DEFAULT) && MqttEngine.ownsRecordType(record.getUserRecordType());
         };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
+import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
@@ -15,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.Message;
@@ -48,12 +51,18 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
     private final Credentials credentials;
     private final Set<Branch> prepared = ConcurrentHashMap.newKeySet();
     private final InstantSource clock;
+    private final BooleanSupplier isRunning;
 
     /** The logins that are moving to another shard, with the time until which they cannot prepare a branch. */
     private final Map<String, Instant> departures = new ConcurrentHashMap<>();
 
     PreparedBranchTenants(
-            TenantResolver tenants, XaOwnerRegistry owners, Credentials credentials, InstantSource clock) {
+            TenantResolver tenants,
+            XaOwnerRegistry owners,
+            Credentials credentials,
+            InstantSource clock,
+            BooleanSupplier isRunning) {
+        this.isRunning = isRunning;
         this.clock = clock;
         this.tenants = tenants;
         this.owners = owners;
@@ -90,9 +99,16 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
                 .collect(Collectors.toSet());
     }
 
+    /** Leaves out the branches of other shards while the engine runs, because they normally end when it stops for a split. */
+    private Stream<Branch> obstacles() {
+        return prepared.stream()
+                .filter(branch -> !isRunning.getAsBoolean()
+                        || InternalBranch.of(branch.xid).isEmpty());
+    }
+
     /** Returns a prepared transaction that involves, or may involve, both the tenant and another one. */
     Optional<Xid> spanning(TenantName tenant) {
-        return prepared.stream()
+        return obstacles()
                 .filter(branch -> branch.isUnknown || (branch.involved.contains(tenant) && branch.involved.size() > 1))
                 .map(branch -> branch.xid)
                 .findAny();
@@ -103,7 +119,7 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
      * topic passes copies to queues without routing them.
      */
     Optional<Xid> involving(TenantName tenant) {
-        return prepared.stream()
+        return obstacles()
                 .filter(branch -> branch.isUnknown || branch.involved.contains(tenant))
                 .map(branch -> branch.xid)
                 .findAny();
@@ -115,6 +131,7 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
         departures.values().removeIf(now::isAfter);
         departures.put(login, now.plus(DEPARTURE_MAX));
         var found = prepared.stream()
+                .filter(branch -> InternalBranch.of(branch.xid).isEmpty())
                 .filter(branch -> branch.user.map(login::equals).orElseGet(() -> owners.mayManage(login)))
                 .map(branch -> branch.xid)
                 .findAny();

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.artemis.tenant.MatchedNames;
@@ -46,7 +47,7 @@ public final class SplitCheck implements EnginePart {
             InstantSource clock) {
         this.server = server;
         this.tenants = tenants;
-        this.branches = new PreparedBranchTenants(tenants, owners, credentials, clock);
+        this.branches = new PreparedBranchTenants(tenants, owners, credentials, clock, server::isActive);
     }
 
     @Override
@@ -229,6 +230,12 @@ public final class SplitCheck implements EnginePart {
     }
 
     private static String describeBranch(Xid xid, String involved) {
+        var internal = InternalBranch.of(xid);
+        if (internal.isPresent()) {
+            return "branch " + internal.get() + " of a transaction of shard "
+                    + internal.get().coordinator()
+                    + " is in doubt; split when 'quorummq cluster status' no longer lists it";
+        }
         return "the prepared XA transaction " + XidImpl.toBase64String(xid) + " may involve " + involved
                 + "; commit it or roll it back first";
     }

@@ -66,7 +66,7 @@ public final class StorageOperation implements AutoCloseable {
     }
 
     /** Indicates that a write failed or that its outcome is unknown. */
-    static final class StorageFailureException extends RuntimeException {
+    public static final class StorageFailureException extends RuntimeException {
         StorageFailureException(int code, String message) {
             super("storage failed with code " + code + ": " + message);
         }

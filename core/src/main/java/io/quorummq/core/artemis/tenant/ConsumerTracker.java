@@ -23,9 +23,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.ServerSession;
@@ -33,7 +35,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlug
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which logins consume which addresses. A pair is stored in the background when it is first seen, and again at
+ * Records which logins consume addresses that a split could put out of their reach. Once clients can use the other shards of a tenant, those are only the addresses of MQTT subscribers and of other tenants. A pair is stored in the background when it is first seen, and again at
  * most once a day while it is in use. A split leaves the records on both shards, and each deletes those of the other's
  * names.
  */
@@ -42,6 +44,9 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
 
     /** The number of pairs beyond which a login with a new name counts as consuming all names of that tenant. */
     private static final int PAIRS_MAX = 20_000;
+
+    /** Follows the time in the record of an MQTT subscriber's pair, once the other clients reach all shards. */
+    private static final String OF_MQTT = " mqtt";
 
     private static final int ADDRESS_CHARACTERS_MAX = 1024;
     private static final Duration REFRESH_PERIOD = Duration.ofDays(1);
@@ -56,10 +61,13 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
     private final Supplier<Set<String>> sessionOwners;
     private final InstantSource clock;
     private final FeatureLevel level;
+    private final BooleanSupplier reachesOtherShards;
     private final KeyValueRecords records;
 
     /** The time of each pair's last use, to within {@link #REFRESH_PERIOD}. */
     private final Map<Pair, Long> usedMillis = new ConcurrentHashMap<>();
+
+    private final Set<Pair> ofMqtt = ConcurrentHashMap.newKeySet();
 
     /** The pairs whose address did not exist at the last sweep. */
     private Set<Pair> missing = Set.of();
@@ -72,7 +80,9 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
             Credentials credentials,
             Supplier<Set<String>> sessionOwners,
             InstantSource clock,
-            FeatureLevel level) {
+            FeatureLevel level,
+            BooleanSupplier reachesOtherShards) {
+        this.reachesOtherShards = reachesOtherShards;
         this.server = server;
         this.sessionOwners = sessionOwners;
         this.tenants = tenants;
@@ -86,7 +96,12 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
 
     @Override
     public void load() {
-        records.all().forEach((key, millis) -> usedMillis.put(Pair.parse(key), Long.parseLong(millis)));
+        records.all().forEach((key, value) -> {
+            usedMillis.put(Pair.parse(key), Long.parseLong(value.replace(OF_MQTT, "")));
+            if (value.endsWith(OF_MQTT)) {
+                ofMqtt.add(Pair.parse(key));
+            }
+        });
         writer = new FutureExecutor(server.getExecutorFactory().getExecutor());
     }
 
@@ -120,13 +135,26 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         if (login == null) {
             return;
         }
+        var isMqtt = session.getRemotingConnection() instanceof MQTTConnection;
         var pair = new Pair(login, consumer.getQueueAddress().toString());
-        if (!isRelevant(pair)) {
+        if (!isRelevant(pair) || (reachesOtherShards.getAsBoolean() && !isMqtt && !crossesTenants(pair))) {
             return;
         }
         var fits = usedMillis.containsKey(pair)
                 || (usedMillis.size() < PAIRS_MAX && pair.address().length() <= ADDRESS_CHARACTERS_MAX);
-        touch(fits ? pair : new Pair(login, tenantOf(pair).addressOf("")));
+        var recorded = fits ? pair : new Pair(login, tenantOf(pair).addressOf(""));
+        if (isMqtt && reachesOtherShards.getAsBoolean() && ofMqtt.add(recorded)) {
+            usedMillis.remove(recorded);
+        }
+        touch(recorded);
+    }
+
+    /** Returns whether the login moves with another tenant than that of the address. */
+    private boolean crossesTenants(Pair pair) {
+        return credentials
+                .find(pair.login())
+                .filter(login -> !ShardBoundary.anchorOf(login).equals(tenantOf(pair)))
+                .isPresent();
     }
 
     /** Returns whether a split of this shard could separate the login from the address. */
@@ -174,7 +202,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
             } else if (millis == null) {
                 records.delete(pair.key());
             } else {
-                records.store(pair.key(), millis.toString());
+                records.store(pair.key(), millis + (ofMqtt.contains(pair) ? OF_MQTT : ""));
             }
             return true;
         });
@@ -197,6 +225,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
             var isMissing = !isOverflow(pair) && server.getAddressInfo(SimpleString.of(pair.address())) == null;
             if (!isRelevant(pair) || now - millis > UNUSED_MAX.toMillis() || (isMissing && missing.contains(pair))) {
                 usedMillis.remove(pair);
+                ofMqtt.remove(pair);
                 write(pair);
             } else if (isMissing) {
                 stillMissing.add(pair);
@@ -215,8 +244,12 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
 
     private Optional<Group> groupOf(LoginPairs consumer, TenantName tenant) {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
-        var matched = consumer.pairs().stream()
+        var ofTenant = consumer.pairs().stream()
                 .filter(pair -> tenantOf(pair).equals(tenant))
+                .toList();
+        // An MQTT subscriber that is offline may have been recorded before its protocol was.
+        var matched = ofTenant.stream()
+                .filter(pair -> !reachesOtherShards.getAsBoolean() || ofMqtt.contains(pair) || consumer.hasSessions())
                 .map(pair -> isOverflow(pair) ? MatchedNames.ALL : MatchedNames.of(tenant, pair.address(), wildcards))
                 .toList();
         var near = Optional.ofNullable(consumer.login().target())
@@ -230,7 +263,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
                 near,
                 matched.stream().flatMap(names -> names.name().stream()).collect(Collectors.toSet()),
                 matched.stream().flatMap(names -> names.prefix().stream()).collect(Collectors.toSet()),
-                consumer.hasSessions() || matched.size() < consumer.pairs().size()));
+                consumer.hasSessions() || ofTenant.size() < consumer.pairs().size()));
     }
 
     @Override

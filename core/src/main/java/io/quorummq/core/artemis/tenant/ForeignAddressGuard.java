@@ -133,7 +133,9 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
     }
 
     private void requireOwn(String created, String address) throws ActiveMQException {
-        if (isLoaded && owners.isForeign(address)) {
+        // A wildcard subscription has a queue on each shard whose names it matches.
+        var isPart = owners.isRemote(address) && owners.shardsMatching(address).contains(owners.shard());
+        if (isLoaded && owners.isForeign(address) && !isPart) {
             throw rejection(created, address);
         }
     }

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.utils.CompositeAddress;
@@ -23,6 +25,9 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 public final class TenantResolver {
     private final Set<TenantName> tenants = ConcurrentHashMap.newKeySet();
     private final Map<String, TenantName> temporary = new ConcurrentHashMap<>();
+    /** The tenants of the temporary addresses that clients have found on other shards. */
+    private final Map<String, TenantName> remoteTemporary = new ConcurrentHashMap<>();
+
     private final Set<TenantName> elsewhere = ConcurrentHashMap.newKeySet();
 
     /** The tenants that have ranges and of which this shard owns a part. */
@@ -54,7 +59,9 @@ public final class TenantResolver {
             return TenantName.DEFAULT;
         }
         var named = TenantName.namedBy(address);
-        return tenants.contains(named) ? named : temporary.getOrDefault(address, TenantName.DEFAULT);
+        return tenants.contains(named)
+                ? named
+                : temporary.getOrDefault(address, remoteTemporary.getOrDefault(address, TenantName.DEFAULT));
     }
 
     /**
@@ -99,6 +106,42 @@ public final class TenantResolver {
         return isLocal ? shard : owner;
     }
 
+    /** Returns the shards that have an address, or names that a pattern matches, in ascending order. */
+    public List<Integer> shardsMatching(String name) {
+        var address = CompositeAddress.extractAddressName(name);
+        var tenant = divided.get(of(address));
+        if (tenant == null
+                || isBrokerAddress(address, configuration)
+                || !configuration.getWildcardConfiguration().isWild(address)) {
+            return List.of(shardOf(address));
+        }
+        return MatchedNames.of(tenant.name(), address, configuration.getWildcardConfiguration())
+                .shardsIn(tenant);
+    }
+
+    /** Returns all shards of the tenants for which {@link #hasRanges(TenantName)} is true, including this one. */
+    public Set<Integer> sharingShards() {
+        return divided.values().stream()
+                .flatMap(tenant -> tenant.shards().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns whether this shard shares any tenant with another shard. */
+    public boolean hasRanges() {
+        return !divided.isEmpty();
+    }
+
+    /** Assigns a temporary address of another shard to a tenant, so that its clients may send to it. */
+    public void addRemoteTemporary(String address, TenantName tenant) {
+        if (!tenant.isDefault()) {
+            remoteTemporary.put(address, tenant);
+        }
+    }
+
+    public void forgetRemoteTemporary(String address) {
+        remoteTemporary.remove(address);
+    }
+
     /** Returns the name by which one of a tenant's addresses is assigned to a range. */
     public static String relativeName(TenantName tenant, String address) {
         return tenant.nameOf(NameRange.keyOf(address));
@@ -109,7 +152,7 @@ public final class TenantResolver {
         return !divided.isEmpty() && divided.containsKey(tenant);
     }
 
-    /** Returns the record of a tenant for which {@link #hasRanges} is true. */
+    /** Returns the record of a tenant for which {@link #hasRanges(TenantName)} is true. */
     public Optional<Tenant> withRanges(TenantName tenant) {
         return Optional.ofNullable(divided.get(tenant));
     }

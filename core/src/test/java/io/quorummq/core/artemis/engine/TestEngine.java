@@ -25,6 +25,7 @@ import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.tenant.TenantName;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -47,6 +48,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -77,13 +80,18 @@ public final class TestEngine implements AutoCloseable {
     private final InstantSource clock;
     private final Map<String, Credential> credentials =
             new ConcurrentHashMap<>(Map.of(CREDENTIAL.secretId(), CREDENTIAL));
+    private Function<String, Credential> logins = credentials::get;
     private UnaryOperator<String> edit;
     private volatile int featureLevel = Integer.MAX_VALUE;
     private ExternalLogins externalLogins = ExternalLogins.DISABLED;
     private int shard;
     private AppliedSettings applied;
     private Storage storage;
-    private EmbeddedArtemis engine;
+    private volatile EmbeddedArtemis engine;
+    private Consumer<EmbeddedArtemis> beforeStart = any -> {};
+
+    /** The engine to which clients connect in {@link RemoteMode}, or null. */
+    private TestEngine front;
 
     private TestEngine(
             Path home,
@@ -113,6 +121,10 @@ public final class TestEngine implements AutoCloseable {
         this.clock = clock;
         this.storage = storage();
         this.engine = start();
+        if (gateway == null && RemoteMode.isOn()) {
+            this.front = RemoteMode.frontOf(
+                    this, home, other -> new TestEngine(other, settings, engineSettings, clock, edit));
+        }
     }
 
     /** Starts an engine that keeps messages in memory. */
@@ -203,10 +215,11 @@ public final class TestEngine implements AutoCloseable {
                     engineSettings,
                     alarm,
                     storage,
-                    new TestCredentials(credentials, externalLogins),
+                    new TestCredentials(logins, externalLogins),
                     clock,
                     new SecureRandom(),
                     needed -> needed <= featureLevel);
+            beforeStart.accept(started);
             if (gateway == null) {
                 started.start();
             } else {
@@ -218,16 +231,25 @@ public final class TestEngine implements AutoCloseable {
         }
     }
 
+    /** Applies an action to the running engine, and to each later one before it starts. */
+    void beforeEachStart(Consumer<EmbeddedArtemis> action) {
+        beforeStart = action;
+        action.accept(engine);
+    }
+
     void restart() {
         restart(() -> {});
     }
 
     /** Restarts the engine and runs the action while it is stopped. */
     void restart(Runnable meanwhile) {
-        close();
+        stop();
         meanwhile.run();
         storage = storage();
         engine = start();
+        if (front != null) {
+            front.restart(edit);
+        }
     }
 
     /** Restarts the engine with a different {@code broker.xml}. */
@@ -281,15 +303,20 @@ public final class TestEngine implements AutoCloseable {
 
     /** Stops the engine and starts it again after the given time. */
     void restartAfter(Instant time) {
-        close();
-        await().atMost(Duration.ofSeconds(30)).until(() -> Instant.now().isAfter(time));
-        storage = storage();
-        engine = start();
+        restart(() ->
+                await().atMost(Duration.ofSeconds(30)).until(() -> Instant.now().isAfter(time)));
     }
 
     /** Sets the feature level of the cluster. It takes effect at once and survives a restart. */
     public void featureLevel(int level) {
         featureLevel = level;
+    }
+
+    /** Makes this engine, from its next start, know the other's credentials with {@code --near} for the given name. */
+    void serveLoginsOf(TestEngine other, String name) {
+        logins = id -> Optional.ofNullable(other.credentials.get(id))
+                .map(login -> login.withNear(name))
+                .orElse(null);
     }
 
     /** Returns the credentials keyed by ID. A test may modify the map at any time. */
@@ -298,7 +325,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     Broker broker() {
-        return engine.broker();
+        return engine().broker();
     }
 
     /** Returns the memory alarm, to which only the test reports measurements. */
@@ -306,7 +333,15 @@ public final class TestEngine implements AutoCloseable {
         return alarm;
     }
 
+    /** Returns the engine, in {@link RemoteMode} once the messages that clients have sent have arrived there. */
     EmbeddedArtemis engine() {
+        if (front != null && front.engine.isActive() && engine.isActive()) {
+            front.engine.outboxes().control().drain(TenantName.DEFAULT, Duration.ofSeconds(10));
+        }
+        return engine;
+    }
+
+    EmbeddedArtemis running() {
         return engine;
     }
 
@@ -432,7 +467,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     int port() {
-        return port;
+        return front == null ? port : front.port;
     }
 
     QueueRecord orders() {
@@ -445,7 +480,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     GateQueue gate(String queue) {
-        return (GateQueue) engine.server().locateQueue(queue);
+        return (GateQueue) engine().server().locateQueue(queue);
     }
 
     /** Compacts the journal, as Artemis does when most of its records are obsolete. */
@@ -483,7 +518,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     private ActiveMQConnectionFactory coreFactory() throws JMSException {
-        return new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port);
+        return new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port());
     }
 
     Connection compressingCore() throws JMSException {
@@ -493,15 +528,15 @@ public final class TestEngine implements AutoCloseable {
     }
 
     Connection amqp() throws JMSException {
-        return started(new JmsConnectionFactory("amqp://127.0.0.1:" + port));
+        return started(new JmsConnectionFactory("amqp://127.0.0.1:" + port()));
     }
 
     Connection amqp(String clientId) throws JMSException {
-        return started(new JmsConnectionFactory("amqp://127.0.0.1:" + port + "?jms.clientID=" + clientId));
+        return started(new JmsConnectionFactory("amqp://127.0.0.1:" + port() + "?jms.clientID=" + clientId));
     }
 
     XAConnection xa() throws JMSException {
-        var connection = new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + port)
+        var connection = new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + port())
                 .createXAConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey());
         connection.start();
         return connection;
@@ -515,6 +550,13 @@ public final class TestEngine implements AutoCloseable {
 
     @Override
     public void close() {
+        if (front != null) {
+            front.close();
+        }
+        stop();
+    }
+
+    private void stop() {
         engine.close();
         if (storage instanceof AutoCloseable closeable) {
             try {
@@ -525,10 +567,11 @@ public final class TestEngine implements AutoCloseable {
         }
     }
 
-    private record TestCredentials(Map<String, Credential> byId, ExternalLogins externalLogins) implements Credentials {
+    private record TestCredentials(Function<String, Credential> byId, ExternalLogins externalLogins)
+            implements Credentials {
         @Override
         public Optional<Credential> find(String secretId) {
-            return Optional.ofNullable(byId.get(secretId));
+            return Optional.ofNullable(byId.apply(secretId));
         }
     }
 

@@ -3,9 +3,11 @@ package io.quorummq.control.outbox;
 
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.ActiveBroker;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.artemis.feature.outbox.ShardTransport;
+import io.quorummq.core.artemis.feature.remote.LinkTransport;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.peer.PeerClient;
@@ -18,20 +20,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Carries the batches of outboxes to the leader of another shard, which may be this node. */
+/** Carries the batches of outboxes and the requests of remote consumers to the leader of another shard, which may be this node. */
 public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerClient peers)
-        implements ShardTransport, NodeService {
-    private static final String SERVICE = "outbox";
+        implements ShardTransport, LinkTransport, NodeService {
+    private static final String OUTBOX = "outbox";
+    private static final String LINK = "link";
+
+    /** Up to this size, a request of a link shares a stream with the others. */
+    private static final int BRIEF_BYTES_MAX = 64 << 10;
 
     /** A batch can always be sent again, so the limit is short enough to leave a frozen leader soon. */
     private static final Duration CALL_MIN = Duration.ofSeconds(5);
 
     private static final int BYTES_PER_EXTRA_SECOND = 1 << 20;
 
-    /** Makes the shard's leader accept batches from other nodes. */
+    /** Makes the shard's leader accept requests from other nodes. */
     @Override
     public void attach(Shard shard) {
-        shard.services().add(new BatchService(shard));
+        shard.services().add(new EngineService(OUTBOX, shard)).add(new EngineService(LINK, shard));
     }
 
     @Override
@@ -41,12 +47,24 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerCli
 
     @Override
     public CompletableFuture<byte[]> send(int number, byte[] batch) {
-        var limit = CALL_MIN.plusSeconds(batch.length / BYTES_PER_EXTRA_SECOND);
+        return call(OUTBOX, number, batch);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> call(int number, byte[] request) {
+        return call(LINK, number, request);
+    }
+
+    private CompletableFuture<byte[]> call(String service, int number, byte[] request) {
+        var limit = CALL_MIN.plusSeconds(request.length / BYTES_PER_EXTRA_SECOND);
+        var isBrief = service.equals(LINK) && request.length <= BRIEF_BYTES_MAX;
         var shard = shards.find(number);
         var call = shard.flatMap(Shard::serving)
-                .map(leader -> leader.broker().outboxes().receive(batch))
+                .map(leader -> receive(service, leader.broker(), request))
                 .or(() -> shard.flatMap(Shard::otherLeader)
-                        .map(leader -> peers.call(leader.peerAddress(), SERVICE, batch, limit)))
+                        .map(leader -> isBrief
+                                ? peers.callBriefly(leader.peerAddress(), service, request, limit)
+                                : peers.call(leader.peerAddress(), service, request, limit)))
                 .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException("it has no leader")));
         return call.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failure -> {
             var cause = FutureFailure.cause(failure);
@@ -55,20 +73,22 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerCli
         });
     }
 
-    private record BatchService(Shard shard) implements PeerService {
-        @Override
-        public String name() {
-            return SERVICE;
-        }
+    private static CompletableFuture<byte[]> receive(String service, ActiveBroker broker, byte[] request) {
+        return service.equals(LINK)
+                ? broker.remote().receive(request)
+                : broker.outboxes().receive(request);
+    }
+
+    private record EngineService(String name, Shard shard) implements PeerService {
 
         @Override
-        public CompletableFuture<byte[]> call(byte[] batch) {
+        public CompletableFuture<byte[]> call(byte[] request) {
             var leader = shard.serving();
             if (leader.isEmpty()) {
                 return CompletableFuture.failedFuture(new PeerRejectedException("the node is not its leader"));
             }
-            // The sender repeats a batch after any failure and reports the reason, so nothing needs to be logged here.
-            return leader.get().broker().outboxes().receive(batch).exceptionally(failure -> {
+            // The sender handles every failure and reports the reason, so nothing needs to be logged here.
+            return receive(name, leader.get().broker(), request).exceptionally(failure -> {
                 throw new CompletionException(new PeerRejectedException(
                         String.valueOf(FutureFailure.cause(failure).getMessage())));
             });

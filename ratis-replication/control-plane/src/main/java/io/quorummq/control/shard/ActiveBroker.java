@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.EmbeddedArtemis;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.reload.ConfigurationReloader;
 import io.quorummq.core.artemis.split.LoadSampler;
@@ -96,6 +97,10 @@ public final class ActiveBroker implements ShardEngine {
 
     public OutboxEngine outboxes() {
         return engine.outboxes();
+    }
+
+    public RemoteEngine remote() {
+        return engine.remote();
     }
 
     public SplitCheck splitCheck() {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** Finds the obstacles to a split in the embedded broker, and divides its journals and pages. */
 public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
-    /** How long the stopping engine waits for its outboxes. All clients of the shard wait meanwhile. */
+    /** How long the stopping engine waits for its outboxes, and for the transactions of other shards. All clients of the shard wait meanwhile. */
     private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
 
     private static final int LOGINS_SHOWN_MAX = 10;
@@ -35,8 +35,11 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
         var broker = leader.broker();
         // The routes are checked during the engine's stop, when no client can change them.
         var ofRoutes = new AtomicReference<>(Optional.of("the shard did not stop cleanly"));
-        broker.afterLastClient(() -> ofRoutes.set(
-                routeObstacle(split, leader, broker.outboxes().control().drain(split.tenant(), DRAIN_MAX))));
+        broker.afterLastClient(() -> {
+            broker.remote().branches().awaitOutcomes(DRAIN_MAX);
+            ofRoutes.set(
+                    routeObstacle(split, leader, broker.outboxes().control().drain(split.tenant(), DRAIN_MAX)));
+        });
         broker.afterClose(() -> action.accept(new SplitEngine.Verdict(
                 lastingObstacle(split, leader).or(ofRoutes::get),
                 broker.splitCheck().preparedTransactions(split.tenant()))));

@@ -10,13 +10,13 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes and reads the records that forwarding stores and sends. Each begins with the version of its format. */
-final class BinaryFormat {
+/** Writes and reads the records that shards store for each other and send to each other. Each begins with the version of its format. */
+public final class BinaryFormat {
     private static final byte VERSION = 1;
 
     private BinaryFormat() {}
 
-    static byte[] write(int expectedBytes, Encoder fields) {
+    public static byte[] write(int expectedBytes, Encoder fields) {
         var bytes = new ByteArrayOutputStream(expectedBytes);
         try (var out = new DataOutputStream(bytes)) {
             out.writeByte(VERSION);
@@ -28,7 +28,7 @@ final class BinaryFormat {
     }
 
     /** Reads a record, or throws {@link IllegalArgumentException} if it is malformed or of a later version. */
-    static <T> T read(byte[] bytes, Decoder<T> fields) {
+    public static <T> T read(byte[] bytes, Decoder<T> fields) {
         try (var in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             var version = in.readByte();
             if (version != VERSION) {
@@ -41,25 +41,25 @@ final class BinaryFormat {
         }
     }
 
-    static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
+    public static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
         out.writeInt(bytes.length);
         out.write(bytes);
     }
 
-    static byte[] readBytes(DataInputStream in) throws IOException {
+    public static byte[] readBytes(DataInputStream in) throws IOException {
         var bytes = new byte[readCount(in)];
         in.readFully(bytes);
         return bytes;
     }
 
-    static void writeIds(DataOutputStream out, List<Long> ids) throws IOException {
+    public static void writeIds(DataOutputStream out, List<Long> ids) throws IOException {
         out.writeInt(ids.size());
         for (var id : ids) {
             out.writeLong(id);
         }
     }
 
-    static List<Long> readIds(DataInputStream in) throws IOException {
+    public static List<Long> readIds(DataInputStream in) throws IOException {
         var ids = new ArrayList<Long>();
         for (var left = readCount(in); left > 0; left--) {
             ids.add(in.readLong());
@@ -67,7 +67,7 @@ final class BinaryFormat {
         return ids;
     }
 
-    static int readCount(DataInputStream in) throws IOException {
+    public static int readCount(DataInputStream in) throws IOException {
         var count = in.readInt();
         if (count < 0 || count > in.available()) {
             throw new IOException("invalid length " + count + " with " + in.available() + " bytes left");
@@ -75,11 +75,13 @@ final class BinaryFormat {
         return count;
     }
 
-    interface Encoder {
+    /** Writes the fields of a record. */
+    public interface Encoder {
         void encode(DataOutputStream out) throws IOException;
     }
 
-    interface Decoder<T> {
+    /** Reads the fields of a record. */
+    public interface Decoder<T> {
         T decode(DataInputStream in) throws IOException;
     }
 }

@@ -19,7 +19,7 @@ import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.spi.core.protocol.MessagePersister;
 
 /** A message of any protocol in the form in which the journal stores it, together with the file of a large message. */
-final class EncodedMessage {
+public final class EncodedMessage {
     private static final int CHUNK_BYTES = 100 << 10;
 
     private final boolean isLarge;
@@ -32,7 +32,7 @@ final class EncodedMessage {
         this.file = file;
     }
 
-    static EncodedMessage of(Message message) throws Exception {
+    public static EncodedMessage of(Message message) throws Exception {
         var head = message;
         if (message.isLargeMessage() && message instanceof ICoreMessage) {
             var headers = new CoreMessage(message.getMessageID(), 0);
@@ -69,15 +69,14 @@ final class EncodedMessage {
         return bytes;
     }
 
-    int size() {
+    public int size() {
         return journalRecord.length + file.length;
     }
 
     /** Creates the message with a new storage id. The caller must route or {@linkplain #discard discard} it. */
-    Message decode(StorageManager storage) throws Exception {
+    public Message decode(StorageManager storage) throws Exception {
         var id = storage.generateID();
-        var head = MessagePersister.getInstance()
-                .decode(ActiveMQBuffers.wrappedBuffer(journalRecord), null, null, storage);
+        var head = decodeRecord(storage);
         if (!isLarge) {
             return MessageCopier.copy(head, id);
         }
@@ -94,19 +93,28 @@ final class EncodedMessage {
         return large.toMessage();
     }
 
-    static void discard(Message decoded) throws Exception {
+    /** Creates the message for a delivery. It keeps its storage ID unless it is large, and so needs a file of its own. */
+    public Message decodeKeepingId(StorageManager storage) throws Exception {
+        return isLarge ? decode(storage) : decodeRecord(storage);
+    }
+
+    private Message decodeRecord(StorageManager storage) {
+        return MessagePersister.getInstance().decode(ActiveMQBuffers.wrappedBuffer(journalRecord), null, null, storage);
+    }
+
+    public static void discard(Message decoded) throws Exception {
         if (decoded instanceof LargeServerMessage large) {
             large.deleteFile();
         }
     }
 
-    void writeTo(DataOutputStream out) throws IOException {
+    public void writeTo(DataOutputStream out) throws IOException {
         out.writeBoolean(isLarge);
         BinaryFormat.writeBytes(out, journalRecord);
         BinaryFormat.writeBytes(out, file);
     }
 
-    static EncodedMessage readFrom(DataInputStream in) throws IOException {
+    public static EncodedMessage readFrom(DataInputStream in) throws IOException {
         return new EncodedMessage(in.readBoolean(), BinaryFormat.readBytes(in), BinaryFormat.readBytes(in));
     }
 }

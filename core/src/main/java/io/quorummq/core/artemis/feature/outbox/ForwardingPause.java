@@ -36,7 +36,7 @@ public final class ForwardingPause {
         return deadline != null && !hasPassed(deadline);
     }
 
-    boolean isActive() {
+    public boolean isActive() {
         deadlines.values().removeIf(this::hasPassed);
         return !deadlines.isEmpty();
     }

@@ -113,6 +113,19 @@ public final class OutboxControl {
         return Set.copyOf(flushes.keySet());
     }
 
+    /** Completes when the messages that now wait for an address have been forwarded, or the time is up. */
+    public CompletableFuture<Void> forwarded(String address, Duration limit) {
+        return flush(address, message -> false, Long.MAX_VALUE, limit).thenApply(result -> null);
+    }
+
+    /** Works like {@link #forwarded(String, Duration)} for all addresses of a tenant. */
+    public CompletableFuture<Void> forwarded(TenantName tenant, Duration limit) {
+        return CompletableFuture.allOf(outboxes.all().stream()
+                .filter(outbox -> outbox.name().tenant().equals(tenant))
+                .map(outbox -> forwarded(outbox.name().address(), limit))
+                .toArray(CompletableFuture[]::new));
+    }
+
     private CompletableFuture<OutboxFlushResult> flush(
             String address, Predicate<Message> isUnwanted, long discardsMax, Duration limit) {
         return outboxes.find(address)

@@ -40,6 +40,7 @@ public final class OutboxEngine implements EnginePart {
     private final ForwardingChannel channel;
     private final OutboxRegistry outboxes;
     private final BatchReceiver receiver;
+    private final long messageBytesMax;
     private final AtomicBoolean isSweeping = new AtomicBoolean();
     private volatile @Nullable Executor receiving;
     private @Nullable ScheduledFuture<?> sweeps;
@@ -67,7 +68,7 @@ public final class OutboxEngine implements EnginePart {
         var destinations = new DestinationResolver(server, tenants, security);
         this.receiver = new BatchReceiver(
                 server, owners, new BatchDelivery.Factory(server, context, policy, repeatedSends, destinations));
-        var messageBytesMax = Math.min(MESSAGE_BYTES_MAX, context.budget().nodeHeapBytes() / HEAP_DIVISOR);
+        this.messageBytesMax = Math.min(MESSAGE_BYTES_MAX, context.budget().nodeHeapBytes() / HEAP_DIVISOR);
         owners.beforeRanges(new RemoteRouting(server, owners, outboxes, messageBytesMax, context.clock())::install);
     }
 
@@ -144,6 +145,11 @@ public final class OutboxEngine implements EnginePart {
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Returns the size of the largest message that may pass between shards. */
+    public long messageBytesMax() {
+        return messageBytesMax;
     }
 
     public OutboxControl control() {

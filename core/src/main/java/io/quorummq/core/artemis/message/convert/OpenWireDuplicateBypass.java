@@ -71,8 +71,18 @@ public final class OpenWireDuplicateBypass {
         if (id == null || !id.equals(ref.getProtocolData(id.getClass()))) {
             return false;
         }
-        ref.setProtocolData(Rejected.class, Rejected.AS_DUPLICATE);
+        requireNewId(ref);
         return true;
+    }
+
+    /** Makes the later deliveries of a message bypass the detection. */
+    public static void requireNewId(MessageReference ref) {
+        ref.setProtocolData(Rejected.class, Rejected.AS_DUPLICATE);
+    }
+
+    /** Returns whether {@link #requireNewId} was called for the message. */
+    public static boolean needsNewId(MessageReference ref) {
+        return ref.getProtocolData(Rejected.class) != null;
     }
 
     /** Returns the reference to pass to the session of this consumer. */
@@ -81,8 +91,7 @@ public final class OpenWireDuplicateBypass {
         if (!OpenWire.PROTOCOL.equals(consumer.getConnectionProtocolName())) {
             return ref;
         }
-        var needsNewId =
-                ref.getProtocolData(Rejected.class) != null || (isRewound.test(ref) && detectsDuplicates(session));
+        var needsNewId = needsNewId(ref) || (isRewound.test(ref) && detectsDuplicates(session));
         return new RenumberingReference(ref, consumer, needsNewId);
     }
 

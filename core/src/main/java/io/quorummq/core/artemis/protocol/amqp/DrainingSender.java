@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.ConvertedMessageReference;
 import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.Message;
@@ -135,6 +136,10 @@ final class DrainingSender extends ProtonServerSenderContext {
         var queue = getBrokerConsumer().getQueue();
         isMoreLikely = false;
         creditBefore = sender.getCredit();
+        if (getBrokerConsumer() instanceof RemoteConsumer remote) {
+            remote.forceDelivery(0, () -> connection.runNow(this::afterRound));
+            return;
+        }
         queue.forceDelivery();
         if (getBrokerConsumer().isBrowseOnly()) {
             getBrokerConsumer().promptDelivery(); // A browser iterates over the queue on its own.

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ParameterisedAddress;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -31,12 +32,16 @@ import org.apache.qpid.proton.engine.Sender;
  */
 final class DrainingSenderInstaller implements EventHandler {
     private final RemotingConnection client;
+    private final BooleanSupplier reachesOtherShards;
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
 
     DrainingSenderInstaller(
-            ActiveMQProtonRemotingConnection client, BiConsumer<ServerConsumer, MessageReference> refusals) {
+            ActiveMQProtonRemotingConnection client,
+            BiConsumer<ServerConsumer, MessageReference> refusals,
+            BooleanSupplier reachesOtherShards) {
         this.client = client;
+        this.reachesOtherShards = reachesOtherShards;
         this.connection = client.getAmqpConnection();
         this.refusals = refusals;
     }
@@ -73,7 +78,9 @@ final class DrainingSenderInstaller implements EventHandler {
 
     /** Checks the source in advance, because Artemis would report the session's error as an internal one. */
     private Optional<WrongShardException> obstacleTo(Sender sender, AMQPSessionContext session) {
-        if (!(sender.getRemoteSource() instanceof Source source) || source.getAddress() == null) {
+        if (reachesOtherShards.getAsBoolean()
+                || !(sender.getRemoteSource() instanceof Source source)
+                || source.getAddress() == null) {
             return Optional.empty();
         }
         var address = SimpleString.of(ParameterisedAddress.extractAddress(source.getAddress()));

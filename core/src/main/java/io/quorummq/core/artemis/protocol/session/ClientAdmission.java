@@ -4,8 +4,10 @@ package io.quorummq.core.artemis.protocol.session;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
 import io.quorummq.core.artemis.protocol.amqp.TenantPrefixes;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -20,6 +22,7 @@ import io.quorummq.core.artemis.tenant.TenantEngine;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -38,10 +41,16 @@ public final class ClientAdmission {
     private final EngineContext context;
     private final CredentialSecurityManager security;
     private final SendPolicy policy;
+    private final Supplier<RequestIdTranslator> requestIds;
     private final Set<Object> counted = ConcurrentHashMap.newKeySet();
 
     public ClientAdmission(
-            ActiveMQServer server, EngineContext context, CredentialSecurityManager security, SendPolicy policy) {
+            ActiveMQServer server,
+            EngineContext context,
+            CredentialSecurityManager security,
+            SendPolicy policy,
+            Supplier<RequestIdTranslator> requestIds) {
+        this.requestIds = requestIds;
         this.server = server;
         this.context = context;
         this.security = security;
@@ -54,6 +63,14 @@ public final class ClientAdmission {
 
     public ResourceLimitEngine limits() {
         return context.part(ResourceLimitEngine.class);
+    }
+
+    RemoteEngine remote() {
+        return context.part(RemoteEngine.class);
+    }
+
+    RequestIdTranslator requestIds() {
+        return requestIds.get();
     }
 
     MqttEngine mqtt() {

@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.artemis.tenant.WrongShardException;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -14,10 +18,17 @@ import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFound
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
-/** Rejects the operations of a session that would need another shard of a spread tenant. Addresses have no prefix. */
-record SessionShardRules(ActiveMQServer server, SessionNameResolver names, RemotingConnection connection) {
+/** Rejects the operations of a session that would need a shard which it cannot reach. Addresses have no prefix. */
+record SessionShardRules(
+        ActiveMQServer server,
+        SessionNameResolver names,
+        RemotingConnection connection,
+        Supplier<Optional<RemoteNames>> remote) {
     /** Rejects an address that the session cannot consume or create on this shard. */
     void requireLocal(SimpleString address) throws ActiveMQException, ReflectiveOperationException {
+        if (connection instanceof DelegatedLogin) {
+            return; // The request is for this shard's part of the name.
+        }
         try {
             names.security().requireLocal(names.user(), address);
         } catch (WrongShardException e) {
@@ -36,35 +47,42 @@ record SessionShardRules(ActiveMQServer server, SessionNameResolver names, Remot
 
     /** Returns whether messages to the address are forwarded to another shard. */
     boolean isRemote(SimpleString address) {
-        return names.security().owners().isRemote(address.toString());
+        return names.security().owners().isRemote(address.toString()) && !(connection instanceof DelegatedLogin);
     }
 
     /**
-     * Rejects the name of a temporary queue that this shard does not have. It may be on another shard, and creating it
-     * here would swallow the reply. MQTT has no temporary queues.
+     * Returns whether the address is a temporary queue or topic of another shard. Rejects such a name if no shard that the session
+     * can reach has it, because creating it here would swallow the reply. MQTT has no temporary queues.
      */
-    void requireNoMissingTemporary(SimpleString address) throws ActiveMQException {
+    boolean isRemoteTemporary(SimpleString address) throws Exception {
         var owners = names.security().owners();
-        if (owners.hasRanges(names.tenant())
-                && !(connection instanceof MQTTConnection)
-                && server.getAddressInfo(address) == null
-                && TenantResolver.isGeneratedName(address.toString())) {
-            var reason = "no such temporary queue on shard " + owners.shard()
-                    + ": across shards use a named reply queue instead of " + address;
-            throw connection instanceof ActiveMQProtonRemotingConnection
-                    ? new ActiveMQAMQPNotFoundException(reason)
-                    : new ActiveMQNonExistentQueueException(reason);
+        if (!owners.hasRanges(names.tenant())
+                || connection instanceof MQTTConnection
+                || connection instanceof DelegatedLogin
+                || server.getAddressInfo(address) != null
+                || !TenantResolver.isGeneratedName(address.toString())) {
+            return false;
         }
+        var others = remote.get();
+        if (others.isPresent() && others.get().findTemporary(address) && names.isVisible(address)) {
+            return true;
+        }
+        var reason = others.isPresent()
+                ? "temporary queue " + address + " no longer exists"
+                : "no such temporary queue on shard " + owners.shard()
+                        + ": across shards use a named reply queue instead of " + address;
+        throw connection instanceof ActiveMQProtonRemotingConnection
+                ? new ActiveMQAMQPNotFoundException(reason)
+                : new ActiveMQNonExistentQueueException(reason);
     }
 
-    /** Works like {@link #requireNoMissingTemporary}, unless the client is creating its own temporary queue. */
-    void checkAutoCreate(SimpleString address, boolean isTemporary)
-            throws ActiveMQException, ReflectiveOperationException {
+    /** Works like {@link #isRemoteTemporary(SimpleString)}, unless the client is creating its own temporary queue. */
+    boolean isRemoteTemporary(SimpleString address, boolean isCreatedAsTemporary) throws Exception {
         // For OpenWire, Artemis also creates the temporary queue to which a client replies.
-        if (names.security().owners().hasRanges(names.tenant())
-                && (!isTemporary || (isOpenWire() && !new OpenWireClient(connection).hasGenerated(address)))) {
-            requireNoMissingTemporary(address);
-        }
+        return names.security().owners().hasRanges(names.tenant())
+                && !(connection instanceof DelegatedLogin)
+                && (!isCreatedAsTemporary || (isOpenWire() && !new OpenWireClient(connection).hasGenerated(address)))
+                && isRemoteTemporary(address);
     }
 
     private boolean isOpenWire() {

@@ -3,6 +3,11 @@ package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
+import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
+import io.quorummq.core.artemis.feature.remote.ConsumerRequest;
+import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.OpenTransaction;
 import io.quorummq.core.artemis.limit.SessionUsage;
@@ -18,6 +23,7 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +55,7 @@ import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.impl.QueueConfigurationUtils;
 import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
@@ -66,10 +73,14 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final SessionShardRules shardRules;
     private final TemporaryQueueCreationPolicy creationRules;
     private final SessionUsage usage;
+    private final ResourceManager resources;
     private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
 
     /** The consumers that a protocol has created for its own purposes, without a permission check. */
     private final Set<Long> uncheckedConsumers = ConcurrentHashMap.newKeySet();
+
+    /** The consumers that a core client is about to restore, and whose queue may be on another shard. */
+    private final Set<Long> restoredConsumers = ConcurrentHashMap.newKeySet();
 
     private volatile boolean skipsPermissions;
 
@@ -123,7 +134,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNameResolver(
                 server, admission.security(), username, admission.security().tenantOf(username));
-        this.shardRules = new SessionShardRules(server, names, connection);
+        this.shardRules = new SessionShardRules(server, names, connection, this::remote);
+        this.resources = server.getResourceManager();
     }
 
     @Override
@@ -134,6 +146,20 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     /** Returns the limits for a protocol that works on a text before it passes it to the session. */
     public TextLimits textLimits() {
         return admission.limits().texts();
+    }
+
+    /** Returns the access to the names of other shards, unless this session can use only its own shard. */
+    public Optional<RemoteNames> remote() {
+        return admission.remote().namesOf(this);
+    }
+
+    /** Returns that access if another shard has a visible address, or names that it matches. */
+    public Optional<RemoteNames> remoteAt(SimpleString address) {
+        return remote().filter(others -> others.isRemote(removePrefix(address)) && isVisible(address));
+    }
+
+    private Optional<RemoteNames> remoteQueue(SimpleString name) {
+        return remote().filter(others -> others.mayBeRemote(removePrefix(name)));
     }
 
     private boolean isVisible(SimpleString address) {
@@ -154,7 +180,15 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         checkName(own);
         closedConsumers.queried(own);
         if (names.isQueueVisible(own)) {
-            return super.executeQueueQuery(own);
+            var local = super.executeQueueQuery(own);
+            var remote = remoteQueue(own);
+            if (remote.isPresent()) {
+                return remote.get().queryQueue(own).orElse(local);
+            }
+            // A core client would create a temporary queue that it cannot find, in order to send to it.
+            return local.isExists() || !usage.isCore()
+                    ? local
+                    : remote().flatMap(others -> others.queryTemporary(own)).orElse(local);
         }
         if (names.isKnownToBeOnAnotherShard(own)) {
             // Told that the queue is missing, a core client would silently use one with the prefix "jms.queue.".
@@ -168,6 +202,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public AddressQueryResult executeAddressQuery(SimpleString name) throws Exception {
         checkName(name);
+        var remote = remoteAt(name);
+        if (remote.isPresent()) {
+            return remote.get().queryAddress(removePrefix(name));
+        }
         return isVisible(name)
                 ? super.executeAddressQuery(name)
                 : new AddressQueryResult(name, null, -1, false, false, false, false, -1);
@@ -176,9 +214,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public BindingQueryResult executeBindingQuery(SimpleString address) throws Exception {
         checkName(address);
-        if (usage.isCore()) {
-            // The client itself would create the missing queue, or report it without the reason.
-            shardRules.requireNoMissingTemporary(removePrefix(address));
+        // The client itself would create a missing temporary queue, or report it without the reason.
+        if (usage.isCore() && shardRules.isRemoteTemporary(removePrefix(address))) {
+            return RemoteQueries.bindings(removePrefix(address));
         }
         if (!isVisible(address)) {
             return new BindingQueryResult(
@@ -194,6 +232,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public @Nullable SimpleString getMatchingQueue(SimpleString address, RoutingType routing) throws Exception {
+        var remote = remoteAt(address);
+        if (remote.isPresent()) {
+            return remote.get().matchingQueue(removePrefix(address), routing);
+        }
         return isVisible(address) ? super.getMatchingQueue(address, routing) : null;
     }
 
@@ -201,9 +243,11 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     public AutoCreateResult checkAutoCreate(QueueConfiguration queue) throws Exception {
         checkName(queue.getAddress());
         var bare = removePrefix(queue.getAddress());
-        shardRules.checkAutoCreate(bare, queue.isTemporary());
-        if (!queue.isTemporary() && shardRules.isRemote(bare) && names.isVisible(bare)) {
-            // A producer needs nothing on this shard, and a consumer is rejected when it is created.
+        if (shardRules.isRemoteTemporary(bare, queue.isTemporary())
+                || (!queue.isTemporary()
+                        && (shardRules.isRemote(bare) || remoteAt(bare).isPresent())
+                        && names.isVisible(bare))) {
+            // A producer needs nothing on this shard, and the owner creates a consumer's queue.
             return AutoCreateResult.EXISTED;
         }
         if (isVisible(queue.getAddress())
@@ -227,6 +271,12 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public AddressInfo createAddress(AddressInfo address, boolean autoCreated) throws Exception {
         var bare = removePrefix(address.getName());
+        var remote = remoteAt(bare);
+        if (remote.isPresent()) {
+            checkName(bare);
+            remote.get().createAddress(getAddressAndRoutingType(address), autoCreated);
+            return address;
+        }
         var isClaimed = admission.tenants().claim(bare, names.tenant());
         return createChecked(bare, () -> {
             if (!isClaimed && !address.isTemporary()) {
@@ -251,8 +301,17 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 && !queue.isTemporary()
                 && shardRules.isRemote(address)
                 && names.isVisible(address)) {
-            // A JMS producer goes on after this error, and a consumer is rejected when it is created.
+            var owner = remoteAt(address);
+            if (owner.isPresent()) {
+                owner.get().tryAutoCreate(forOwner(queue));
+            }
+            // A JMS client goes on after this error. If the queue is still missing, its first message or consumer
+            // creates it.
             throw new ActiveMQQueueExistsException("address " + address + " is on another shard");
+        }
+        var remote = remoteAt(address);
+        if (remote.isPresent()) {
+            return remote.get().createQueue(forOwner(queue), false);
         }
         if (queue.isTemporary()) {
             admission.tenants().claim(address, names.tenant());
@@ -262,10 +321,31 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public void createSharedQueue(QueueConfiguration queue) throws Exception {
+        var remote = remoteAt(queue.getAddress());
+        if (remote.isPresent()) {
+            remote.get().createQueue(forOwner(queue), true);
+            return;
+        }
         createChecked(removePrefix(queue.getAddress()), () -> {
             super.createSharedQueue(admitQueue(queue, false));
             return queue;
         });
+    }
+
+    /** Returns a copy without the protocol's prefix, which the owner does not know. */
+    private QueueConfiguration forOwner(QueueConfiguration queue) throws ActiveMQException {
+        var name = names.queue(removePrefix(queue.getName()));
+        checkName(queue.getAddress());
+        checkName(name);
+        admission.limits().texts().checkFilter(name, queue.getFilterString(), remotingConnection);
+        if (server.locateQueue(name) != null && remoteQueue(name).isEmpty()) {
+            throw ActiveMQMessageBundle.BUNDLE.queueAlreadyExists(
+                    name, server.locateQueue(name).getAddress());
+        }
+        return QueueConfiguration.of(queue)
+                .setRoutingType(getRoutingTypeFromPrefix(queue.getAddress(), queue.getRoutingType()))
+                .setAddress(removePrefix(queue.getAddress()))
+                .setName(name);
     }
 
     private QueueConfiguration admitQueue(QueueConfiguration queue, boolean endsWithConnection)
@@ -319,10 +399,16 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             return;
         }
         var own = requireVisibleQueue(usage.isOpenWire() ? names.withoutClientIdPrefix(name) : name);
-        if (server.locateQueue(removePrefix(own)) == null) {
+        var remote = remoteQueue(own);
+        if (remote.isEmpty() && server.locateQueue(removePrefix(own)) == null) {
             shardRules.requireLocal(removePrefix(own));
         }
-        if (!closedConsumers.explainsDeletionOf(own) || !DeletionRules.isJmsSession(server, this)) {
+        if (closedConsumers.explainsDeletionOf(own) && DeletionRules.isJmsSession(server, this)) {
+            return;
+        }
+        if (remote.isPresent()) {
+            remote.get().deleteQueue(removePrefix(own), true);
+        } else {
             super.deleteQueue(own, enforceSecurity);
         }
     }
@@ -349,12 +435,34 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             throws Exception {
         admission.limits().texts().checkSelector(filter, remotingConnection);
         var name = requireVisibleQueue(queue);
-        shardRules.requireLocalQueue(removePrefix(name));
+        var isRestored = restoredConsumers.remove(id);
+        var isLocal = server.locateQueue(CompositeAddress.extractQueueName(removePrefix(name))) != null;
+        var remote = isRestored && !isLocal ? remote() : remoteQueue(name);
+        if (remote.isEmpty()) {
+            shardRules.requireLocalQueue(removePrefix(name));
+        }
         usage.addConsumer(id);
         if (skipsPermissions || !enforceSecurity) {
             uncheckedConsumers.add(id);
         }
         try {
+            if (remote.isPresent()) {
+                // The core protocol itself creates no queue for a consumer, but its JMS client would have done so.
+                var mayCreate = !usage.isCore() || DeletionRules.isJmsSession(server, this);
+                return add(remote.get()
+                        .createConsumer(
+                                new ConsumerRequest(
+                                        id,
+                                        removePrefix(name),
+                                        filter,
+                                        priority,
+                                        browseOnly,
+                                        supportLargeMessage,
+                                        credits,
+                                        mayCreate,
+                                        isRestored),
+                                () -> new RemoteConsumer.SessionState(this, callback, started, preAcknowledge)));
+            }
             return super.createConsumer(
                     id, name, filter, priority, browseOnly, supportLargeMessage, credits, enforceSecurity);
         } finally {
@@ -363,6 +471,29 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 uncheckedConsumers.remove(id);
             }
         }
+    }
+
+    private synchronized ServerConsumer add(ServerConsumer consumer) throws Exception {
+        if (isClosed()) {
+            consumer.close(false);
+            throw ActiveMQMessageBundle.BUNDLE.cannotCreateConsumerOnClosedSession(consumer.getQueueName());
+        }
+        consumers.put(consumer.getID(), consumer);
+        return consumer;
+    }
+
+    /** Returns whether a core client's consumer will wait for its queue in the background, because that may be on another shard. */
+    public boolean restoresRemotely(long consumer, SimpleString queue) {
+        var name = names.queue(removePrefix(queue));
+        var isMissing = server.locateQueue(CompositeAddress.extractQueueName(name)) == null;
+        // The queue of a non-durable subscription is created by a request that is still on its way.
+        var isRemote = isMissing
+                ? remote().filter(RemoteNames::seesOtherShards).isPresent()
+                : remoteQueue(name).isPresent();
+        if (isRemote) {
+            restoredConsumers.add(consumer);
+        }
+        return isRemote;
     }
 
     @Override
@@ -521,6 +652,14 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         }
         var bare = removePrefix(named);
         try {
+            checkName(bare);
+            if (shardRules.isRemoteTemporary(bare)) {
+                // The owner applies the rules for producers, but only this shard knows the IDs that it has substituted.
+                admission.requestIds().beforeSend(this, tx, message, direct, noAutoCreateQueue);
+                remote().orElseThrow()
+                        .reply(bare, getRoutingTypeFromPrefix(named, routing), message, autoCommitSends ? null : tx);
+                return RoutingStatus.OK;
+            }
             checkDestination(bare, message);
             if (usage.isCore() && getRoutingTypeFromPrefix(named, routing) == null && !shardRules.isRemote(bare)) {
                 new MissingQueuePolicy(server, this).requireQueue(bare);
@@ -552,8 +691,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     private void checkDestination(SimpleString address, Message message)
             throws ActiveMQException, ReflectiveOperationException {
-        checkName(address);
-        shardRules.requireNoMissingTemporary(address);
+
         if (!names.isVisible(address)) {
             throw names.notFoundError(address);
         }
@@ -637,6 +775,18 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 throw new ActiveMQXAException(XAException.XA_RBROLLBACK, e.getMessage());
             }
             throw e;
+        }
+    }
+
+    @Override
+    public synchronized void xaPrepare(Xid xid) throws Exception {
+        var branch = resources.getTransaction(xid);
+        var isDeferred = branch != null
+                && !branch.equals(tx)
+                && branch.getState() == Transaction.State.ACTIVE
+                && RemoteEngine.prepare(branch);
+        if (!isDeferred) {
+            super.xaPrepare(xid);
         }
     }
 

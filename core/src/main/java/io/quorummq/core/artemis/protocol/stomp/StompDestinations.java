@@ -71,15 +71,13 @@ final class StompDestinations {
         }
     }
 
-    /** Returns whether a SUBSCRIBE frame is for a topic. */
-    boolean isTopic(StompFrame subscribe) throws ActiveMQStompException {
+    /** Returns whether a SUBSCRIBE frame is for a topic, given its address if that exists. */
+    boolean isTopic(StompFrame subscribe, @Nullable AddressInfo address) throws ActiveMQStompException {
         var stated = statedType(subscribe, Stomp.Headers.Subscribe.SUBSCRIPTION_TYPE);
         if (stated != null) {
             return stated.equals(RoutingType.MULTICAST.name());
         }
-        var destination = destinationOf(subscribe);
-        var address = session.getAddress(destination);
-        return address == null ? defaultType(destination) == RoutingType.MULTICAST : isTopicOnly(address);
+        return address == null ? defaultType(destinationOf(subscribe)) == RoutingType.MULTICAST : isTopicOnly(address);
     }
 
     /** Returns the {@code reply-to} header for a stored reply address. */

@@ -3,12 +3,14 @@ package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
@@ -24,7 +26,9 @@ import org.apache.activemq.artemis.core.protocol.stomp.StompSession;
 import org.apache.activemq.artemis.core.protocol.stomp.StompSubscription;
 import org.apache.activemq.artemis.core.protocol.stomp.VersionedStompFrameHandler;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +37,10 @@ import org.jspecify.annotations.Nullable;
  * Handles SUBSCRIBE and UNSUBSCRIBE frames. The queue of a topic subscription is created here: Artemis would give it the default
  * routing type, with which it may never get a message, and would consume from a queue that has the topic's name.
  */
-final class StompSubscriptions {
+public final class StompSubscriptions {
+    /** The address of another shard to which this thread is subscribing. */
+    private static final ThreadLocal<@Nullable AddressInfo> REMOTE_ADDRESS = new ThreadLocal<>();
+
     private static final List<String> DURABLE_NAME_HEADERS = List.of(
             Subscribe.DURABLE_SUBSCRIPTION_NAME,
             "durable-subscriber-name",
@@ -69,11 +76,34 @@ final class StompSubscriptions {
 
     /** Handles a SUBSCRIBE frame and returns the function that starts delivery. */
     StompPostReceiptFunction subscribe(StompFrame request) throws Exception {
-        var headers = request.getHeadersMap();
         var destination = StompDestinations.destinationOf(request);
         var address = session.removePrefix(destination);
         requireWithinLimits(request);
-        requireLocal(address);
+        var remote = ((TenantSession) session).remoteAt(address);
+        if (remote.isEmpty()) {
+            requireLocal(address);
+            return subscribe(request, destination, session.getAddress(destination));
+        }
+        var known = remote.get().findAddress(address).orElse(null);
+        var type = destinations.isTopic(request, known) ? RoutingType.MULTICAST : RoutingType.ANYCAST;
+        REMOTE_ADDRESS.set(known != null ? known : new AddressInfo(CompositeAddress.extractAddressName(address), type));
+        try {
+            return subscribe(request, destination, known);
+        } finally {
+            REMOTE_ADDRESS.remove();
+        }
+    }
+
+    /** Returns the address if this thread is subscribing to it on another shard. Artemis looks it up past the session. */
+    public static @Nullable AddressInfo remoteAddressOfThisThread(SimpleString address) {
+        var remote = REMOTE_ADDRESS.get();
+        return remote != null && remote.getName().equals(CompositeAddress.extractAddressName(address)) ? remote : null;
+    }
+
+    private StompPostReceiptFunction subscribe(
+            StompFrame request, SimpleString destination, @Nullable AddressInfo known) throws Exception {
+        var headers = request.getHeadersMap();
+        var address = session.removePrefix(destination);
         var id = headers.computeIfAbsent(Subscribe.ID, missing -> "subscription/" + address);
         if (headers.getOrDefault(Subscribe.ACK_MODE, Subscribe.AckModeValues.AUTO)
                 .equals(Subscribe.AckModeValues.AUTO)) {
@@ -81,7 +111,7 @@ final class StompSubscriptions {
             headers.remove(Subscribe.CONSUMER_WINDOW_SIZE);
             headers.remove(Subscribe.ACTIVEMQ_PREFETCH_SIZE);
         }
-        var isTopic = destinations.isTopic(request);
+        var isTopic = destinations.isTopic(request, known);
         if (isTopic) {
             headers.put(Subscribe.SUBSCRIPTION_TYPE, RoutingType.MULTICAST.name());
         }
@@ -185,8 +215,11 @@ final class StompSubscriptions {
     /** Corrects the routing type of a durable subscription, which may be wrong in existing data. */
     private void repair(SimpleString name) throws Exception {
         var server = connection.getManager().getServer();
-        server.updateQueue(QueueConfiguration.of(server.locateQueue(name).getQueueConfiguration())
-                .setRoutingType(RoutingType.MULTICAST));
+        var local = server.locateQueue(name);
+        if (local != null) {
+            server.updateQueue(
+                    QueueConfiguration.of(local.getQueueConfiguration()).setRoutingType(RoutingType.MULTICAST));
+        }
     }
 
     /** Handles an UNSUBSCRIBE frame and returns an ERROR frame, or null on success. */
@@ -194,7 +227,21 @@ final class StompSubscriptions {
     StompFrame unsubscribe(StompFrame request) throws Exception {
         var durableName = connection.getClientID() == null ? null : durableName(request);
         var durable = durableName == null ? null : durableQueue(durableName);
+        var remoteQueues = session.getServerConsumers().stream()
+                .filter(consumer -> consumer instanceof RemoteConsumer
+                        && consumer.getQueue().isTemporary())
+                .filter(consumer -> Optional.ofNullable(subscriptions.get(consumer.getID()))
+                        .filter(known -> known.isMulticast() && known.getID().equals(request.getHeader(Subscribe.ID)))
+                        .isPresent())
+                .map(ServerConsumer::getQueueName)
+                .toList();
         var error = artemis.onUnsubscribe(request);
+        // Artemis deletes the queue of a non-durable subscription only if this shard has it.
+        for (var queue : remoteQueues) {
+            if (error == null && session.executeQueueQuery(queue).isExists()) {
+                session.deleteQueue(queue);
+            }
+        }
         acknowledgements.forgetUnsubscribed();
         // Artemis does not find the queue of a tenant, whose name has a prefix.
         if (error == null

@@ -18,13 +18,16 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
-import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.apache.activemq.artemis.protocol.amqp.broker.ProtonProtocolManagerFactory;
 
 /**
  * Prevents clients of any protocol from deleting the queues and addresses that {@code broker.xml} relies on, such as
  * its dead-letter queue, and from deleting a queue as if it were a subscription.
  */
 public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
+    /** Follows the name of a queue that a client has tried to delete as if it were a subscription. */
+    public static final String NO_SUBSCRIPTION = " is a queue, not a subscription, so unsubscribing cannot delete it";
+
     private final ActiveMQServer server;
 
     public DeletionRules(ActiveMQServer server) {
@@ -72,9 +75,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
     /** Rejects an attempt to delete an anycast queue as if it were a subscription with the same name. */
     private static void requireSubscription(Queue queue) throws ActiveMQException {
         if (queue.getRoutingType() == RoutingType.ANYCAST) {
-            throw new ActiveMQException(
-                    queue.getName() + " is a queue, not a subscription, so unsubscribing cannot delete it",
-                    ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
+            throw new ActiveMQException(queue.getName() + NO_SUBSCRIPTION, ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
         }
     }
 
@@ -99,7 +100,8 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
      */
     private boolean canDeleteOnlySubscriptions(SecurityAuth client) {
         return client instanceof ServerSession session
-                && (session.getRemotingConnection() instanceof ActiveMQProtonRemotingConnection
+                && (ProtonProtocolManagerFactory.AMQP_PROTOCOL_NAME.equals(
+                                session.getRemotingConnection().getProtocolName())
                         || OpenWire.PROTOCOL.equals(
                                 session.getRemotingConnection().getProtocolName())
                         || isJmsSession(server, session));
@@ -109,7 +111,12 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
      * Returns whether the session belongs to Artemis' JMS client, which marks only the first session of its connection.
      */
     public static boolean isJmsSession(ActiveMQServer server, ServerSession session) {
-        return server.getSessions(session.getConnectionID().toString()).stream()
+        return isJmsConnection(server, session.getConnectionID());
+    }
+
+    /** Works like {@link #isJmsSession} for the ID of a connection. */
+    public static boolean isJmsConnection(ActiveMQServer server, Object connection) {
+        return server.getSessions(connection.toString()).stream()
                 .anyMatch(any -> any.getMetaData(ClientSession.JMS_SESSION_IDENTIFIER_PROPERTY) != null);
     }
 

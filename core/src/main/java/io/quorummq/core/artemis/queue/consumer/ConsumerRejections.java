@@ -38,6 +38,11 @@ public final class ConsumerRejections {
         return refusers != null && refusers.consumers.contains(this);
     }
 
+    /** Returns whether {@link #reject} was called for the consumer and the message. */
+    public static boolean hasRejected(ServerConsumer consumer, MessageReference ref) {
+        return consumer.getAttachment(ATTACHMENT) instanceof ConsumerRejections refusals && refusals.contain(ref);
+    }
+
     /** Records that the consumer is releasing this message and must not receive it again. */
     public static void reject(ServerConsumer consumer, MessageReference ref) {
         var refusers = ref.getProtocolData(RejectingConsumers.class);

@@ -58,6 +58,7 @@ public final class SuspendedConsumers
 
     private final ActiveMQServer server;
     private final Function<String, TenantName> tenants;
+    private final RemoteRestorer remote;
     private final Map<Key, SuspendedConsumer> waiting = new LinkedHashMap<>();
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
 
@@ -71,9 +72,16 @@ public final class SuspendedConsumers
      *
      * @param tenants returns the tenant of a user
      */
-    public SuspendedConsumers(ActiveMQServer server, Function<String, TenantName> tenants) {
+    public SuspendedConsumers(ActiveMQServer server, Function<String, TenantName> tenants, RemoteRestorer remote) {
+        this.remote = remote;
         this.tenants = tenants;
         this.server = server;
+    }
+
+    /** Restores the consumers whose queue may be on another shard. */
+    public interface RemoteRestorer {
+        /** Returns whether the session will create this consumer without failing, even if its queue is missing or unavailable. */
+        boolean takes(ServerSession session, long consumer, SimpleString queue);
     }
 
     private record Key(RemotingConnection connection, long channel, long consumer) {}
@@ -121,7 +129,8 @@ public final class SuspendedConsumers
         var named = CompositeAddress.extractQueueName(session.getSession().removePrefix(create.getQueueName()));
         var queue = SimpleString.of(
                 TenantResolver.queueOf(tenants.apply(session.getSession().getUsername()), named.toString()));
-        if (server.locateQueue(queue) != null) {
+        if (remote.takes(session.getSession(), create.getID(), create.getQueueName())
+                || server.locateQueue(queue) != null) {
             return false;
         }
         var key = new Key(connection, create.getChannelID(), create.getID());

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security.xa;
 
+import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,7 +33,9 @@ public record SessionResourceManager(
         // Read these first: a branch may finish completing in the meantime, but must not start to.
         var all = new LinkedHashSet<>(branches.completingBranches());
         all.addAll(engine.getInDoubtTransactions());
-        return all.stream().filter(xid -> owners.mayComplete(user, xid)).toList();
+        return all.stream()
+                .filter(xid -> InternalBranch.of(xid).isEmpty() && owners.mayComplete(user, xid))
+                .toList();
     }
 
     /**
@@ -71,6 +74,9 @@ public record SessionResourceManager(
     }
 
     private boolean isOwnedByOthers(Xid xid, @Nullable Transaction tx) {
+        if (isReserved(xid)) {
+            return true;
+        }
         return tx != null
                 && (tx.getState() == State.PREPARED ? !owners.mayComplete(user, xid) : owners.isForeign(user, tx));
     }
@@ -91,7 +97,12 @@ public record SessionResourceManager(
     @Override
     public boolean putTransaction(Xid xid, Transaction tx, RemotingConnection connection) throws ActiveMQException {
         owners.recordTenant(user, tx);
-        return engine.putTransaction(xid, tx, connection);
+        return !isReserved(xid) && engine.putTransaction(xid, tx, connection);
+    }
+
+    /** Returns whether a client uses the ID of a branch that this shard would prepare for another one. */
+    private boolean isReserved(Xid xid) {
+        return user != null && InternalBranch.of(xid).isPresent();
     }
 
     @Override

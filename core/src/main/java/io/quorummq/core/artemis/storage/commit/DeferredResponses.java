@@ -36,7 +36,11 @@ public final class DeferredResponses {
             return;
         }
         holdUntilEarlierWritesDurable(); // If the store has stopped, this write fails and thereby notifies the context.
-        var context = server.getStorageManager().getContext();
+        hold(server.getStorageManager().getContext(), durable);
+    }
+
+    /** Works like {@link #holdUntil} for any context, but writes nothing. The future must also complete if the store fails. */
+    public void hold(OperationContext context, CompletableFuture<Void> durable) {
         context.replicationLineUp();
         var turn = last.compute(
                 context,

@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import io.quorummq.core.artemis.extension.InternalBranch;
+import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureFailure;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the clients of one other shard, for as long as its link lasts. */
+final class OwnerLink implements Link.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnerLink.class);
+
+    private final RemoteContext context;
+    private final Branches branches;
+    private final UnconvertibleMessageHandler unconvertible;
+    private final Executor executor;
+    private final Link link;
+    private final Map<Long, OwnerSession> clients = new HashMap<>();
+    private final Map<Long, OwnerConsumer> consumers = new HashMap<>();
+
+    /** The deliveries of each branch that was prepared over this link and has not ended. */
+    private final Map<Long, List<Taken>> prepared = new ConcurrentHashMap<>();
+
+    private record Taken(Frame.DeliveryId id, OwnerConsumer consumer, MessageReference ref) {}
+
+    /**
+     * Accepts a link.
+     *
+     * @param executor the executor of all links from that shard, so that the consumers of the previous one are closed first
+     */
+    OwnerLink(
+            RemoteContext context,
+            Packet open,
+            Executor executor,
+            Branches branches,
+            UnconvertibleMessageHandler unconvertible) {
+        this.context = context;
+        this.branches = branches;
+        this.unconvertible = unconvertible;
+        this.executor = executor;
+        this.link = new Link(context, open.source(), open.id(), true, executor, this);
+    }
+
+    Link link() {
+        return link;
+    }
+
+    Executor executor() {
+        return executor;
+    }
+
+    @Override
+    public void onFrame(Frame frame) throws Exception {
+        if (frame instanceof Frame.Acknowledge acknowledge) {
+            respond(acknowledge.call(), context.write(() -> acknowledge(acknowledge)));
+        } else if (frame instanceof Frame.Credit credit) {
+            withConsumer(credit.consumer(), consumer -> consumer.credit(credit));
+        } else if (frame instanceof Frame.Recall recall) {
+            withConsumer(recall.consumer(), consumer -> consumer.recall(recall.lastDelivery()));
+        } else if (frame instanceof Frame.Release release) {
+            logFailure(context.write(
+                    () -> withConsumer(release.consumer(), consumer -> consumer.release(release, unconvertible))));
+        } else if (frame instanceof Frame.Flush flush) {
+            var consumer = consumers.get(flush.consumer());
+            respond(flush.call(), consumer == null ? CompletableFuture.completedFuture(null) : consumer.flush());
+        } else if (frame instanceof Frame.Detach detach) {
+            respond(detach.call(), context.write(() -> withConsumer(detach.consumer(), OwnerConsumer::detach)));
+        } else if (frame instanceof Frame.Unprepare unprepare) {
+            unprepare(unprepare.transaction());
+        } else {
+            onClientFrame(frame);
+        }
+    }
+
+    private void onClientFrame(Frame frame) {
+        if (frame instanceof Frame.Open open) {
+            clients.put(open.client(), new OwnerSession(context, link, open));
+        } else if (frame instanceof Frame.Close close) {
+            Optional.ofNullable(clients.remove(close.client())).ifPresent(OwnerSession::close);
+        } else if (frame instanceof Frame.Request request) {
+            serve(request.call(), request.client(), client -> client.execute(request.operation(), request.arguments()));
+        } else if (frame instanceof Frame.Send send) {
+            serve(send.call(), send.client(), client -> {
+                client.send(send);
+                return List.of();
+            });
+        } else if (frame instanceof Frame.Attach attach) {
+            serve(attach.call(), attach.client(), client -> attach(client, attach));
+        } else {
+            throw new IllegalArgumentException(
+                    "unexpected frame " + frame.getClass().getSimpleName());
+        }
+    }
+
+    private List<String> attach(OwnerRequests client, Frame.Attach attach) throws Exception {
+        client.prepare(attach);
+        var consumer = client.client().attach(attach);
+        executor.execute(() -> {
+            consumers.put(attach.consumer(), consumer);
+            if (link.isClosed()) {
+                onClosed();
+            }
+        });
+        return List.of(consumer.real().getQueue().getQueueConfiguration().toJSON());
+    }
+
+    /** Runs work on the client's executor, and responds when its writes are durable. */
+    private void serve(long call, long number, ClientWork work) {
+        var client = clients.get(number);
+        if (client == null) {
+            respond(
+                    call,
+                    CompletableFuture.failedFuture(new ActiveMQIllegalStateException("the connection is closed")));
+            return;
+        }
+        client.executor().execute(() -> {
+            var values = new ArrayList<String>();
+            BackgroundTasks.whenDone(
+                    context.write(() -> values.addAll(work.run(new OwnerRequests(context, client)))),
+                    (done, failure) -> link.send(response(call, values, failure)));
+        });
+    }
+
+    private void respond(long call, CompletableFuture<Void> work) {
+        BackgroundTasks.whenDone(work, (done, failure) -> link.send(response(call, List.of(), failure)));
+    }
+
+    private Frame response(long call, List<String> values, @Nullable Throwable failure) {
+        if (failure == null) {
+            return new Frame.Response(call, Frame.Response.SUCCESS, values);
+        }
+        var cause = FutureFailure.cause(failure);
+        LOG.debug("A request of shard {} failed", link.peer(), cause);
+        var type = cause instanceof ActiveMQException known ? known.getType() : ActiveMQExceptionType.INTERNAL_ERROR;
+        // A failed write means that this engine is about to stop.
+        var isUnavailable = context.isStopping()
+                || cause instanceof StorageOperation.StorageFailureException
+                || type == ActiveMQExceptionType.IO_ERROR;
+        return new Frame.Response(
+                call,
+                (isUnavailable ? ActiveMQExceptionType.NOT_CONNECTED : type).getCode(),
+                List.of(Objects.requireNonNullElse(cause.getMessage(), cause.toString())));
+    }
+
+    private void withConsumer(long number, ConsumerWork work) throws Exception {
+        var consumer = consumers.get(number);
+        if (consumer != null) {
+            work.run(consumer);
+            if (consumer.isFinished()) {
+                consumers.remove(number);
+            }
+        }
+    }
+
+    private void acknowledge(Frame.Acknowledge request) throws Exception {
+        var taken = new ArrayList<Taken>(request.deliveries().size());
+        for (var id : request.deliveries()) {
+            withConsumer(
+                    id.consumer(),
+                    consumer -> consumer.take(id.delivery()).ifPresent(ref -> taken.add(new Taken(id, consumer, ref))));
+        }
+        if (taken.size() < request.deliveries().size()) {
+            restore(taken);
+            throw new ActiveMQIllegalStateException(
+                    "shard " + context.shard() + " has already returned a message of the transaction to its queue");
+        }
+        var number = request.transaction();
+        var tx = number == 0
+                ? new TransactionImpl(context.server().getStorageManager()).setAsync(request.isAsync())
+                : branches.begin(new InternalBranch(link.peer(), number), () -> prepared.remove(number));
+        try {
+            for (var one : taken) {
+                one.ref().acknowledge(tx, one.consumer().real());
+            }
+            if (number == 0) {
+                tx.commit();
+            } else {
+                prepared.put(number, taken);
+                tx.prepare();
+            }
+        } catch (Exception e) {
+            tx.tryRollback();
+            throw e;
+        }
+    }
+
+    /** Rolls back a branch without releasing its messages, because an OpenWire or AMQP client redelivers them by itself. */
+    private void unprepare(long transaction) {
+        var taken = prepared.remove(transaction);
+        if (taken != null && branches.rollBackKeepingMessages(new InternalBranch(link.peer(), transaction))) {
+            restore(taken);
+        }
+    }
+
+    private void restore(List<Taken> taken) {
+        for (var i = taken.size() - 1; i >= 0; i--) {
+            var one = taken.get(i);
+            one.consumer().restore(one.id().delivery(), one.ref());
+            consumers.put(one.id().consumer(), one.consumer());
+        }
+    }
+
+    /** Returns all messages that are not in a prepared branch to their queues. A stopping engine does that by itself. */
+    @Override
+    public void onClosed() {
+        if (context.isStopping()) {
+            return;
+        }
+        for (var consumer : consumers.values()) {
+            logFailure(context.write(() -> {
+                consumer.recall(0);
+                consumer.detach();
+            }));
+        }
+        consumers.clear();
+        clients.values().forEach(OwnerSession::close);
+        clients.clear();
+    }
+
+    private void logFailure(CompletableFuture<Void> work) {
+        BackgroundTasks.whenDone(work, (done, failure) -> {
+            if (failure != null && !context.isStopping()) {
+                LOG.warn(
+                        "Failed to release the messages of a client of shard {}; they may stay unavailable until the next failover: {}",
+                        link.peer(),
+                        failure.toString());
+            }
+        });
+    }
+
+    private interface ClientWork {
+        List<String> run(OwnerRequests client) throws Exception;
+    }
+
+    private interface ConsumerWork {
+        void run(OwnerConsumer consumer) throws Exception;
+    }
+}

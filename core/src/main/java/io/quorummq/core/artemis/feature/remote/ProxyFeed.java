@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Futures;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.server.HandleStatus;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the messages of a queue's owners to one consumer, and its credit and outcomes back to them. A wildcard subscription has
+ * several owners. All state is confined to the executor of the proxy queue.
+ */
+final class ProxyFeed {
+    private static final Logger LOG = LoggerFactory.getLogger(ProxyFeed.class);
+
+    /** The most that is on its way to one consumer, whatever its credit. */
+    private static final ClientCredit WINDOW = new ClientCredit(1_000, 1 << 20);
+
+    private static final ClientCredit ONE_MESSAGE = new ClientCredit(1, 1);
+    private static final Duration MEMORY_CHECK_PERIOD = Duration.ofMillis(100);
+
+    private final RemoteContext context;
+    private final RemoteClient client;
+    private final TransitMemory memory;
+    private final ConsumerRequest request;
+    private final ProxyQueue queue;
+    private final Attachments attachments;
+    private final ArrayDeque<ProxyReference> waiting = new ArrayDeque<>();
+    private final AtomicBoolean isPrompted = new AtomicBoolean();
+    private long waitingBytes;
+    private boolean isShortOfMemory;
+    private boolean hasReportedEnd;
+    private @Nullable RemoteConsumer consumer;
+
+    ProxyFeed(RemoteClient client, ConsumerRequest request, ProxyQueue queue) {
+        this.context = client.context();
+        this.client = client;
+        this.memory = client.shared().memory();
+        this.request = request;
+        this.queue = queue;
+        this.attachments = new Attachments(client, request, queue, this);
+    }
+
+    Attachments attachments() {
+        return attachments;
+    }
+
+    RemoteClient client() {
+        return client;
+    }
+
+    boolean isBrowser() {
+        return request.isBrowser();
+    }
+
+    void execute(Runnable task) {
+        context.execute(queue.getExecutor(), task);
+    }
+
+    void start(RemoteConsumer created) {
+        execute(() -> consumer = created);
+        prompt();
+    }
+
+    /** Delivers the waiting messages and updates the owners' credit soon. */
+    void prompt() {
+        if (!isPrompted.getAndSet(true)) {
+            execute(() -> {
+                isPrompted.set(false);
+                pump(false);
+            });
+        }
+    }
+
+    private void pump(boolean grantsExactly) {
+        var target = consumer;
+        if (target == null || attachments.isClosed()) {
+            return;
+        }
+        try {
+            deliverWaiting(target);
+            // The parts of a wildcard each have the whole credit, so a surplus is normal.
+            if (!waiting.isEmpty() && attachments.all().size() == 1 && target.wantsNothing()) {
+                recall();
+            }
+            grant(target, grantsExactly);
+            if (isBrowser() && waiting.isEmpty() && attachments.areAtEnd() && !hasReportedEnd) {
+                hasReportedEnd = true;
+                target.getCallback().browserFinished(target);
+            }
+        } catch (Exception e) {
+            LOG.warn("Failed to deliver a message of queue {} from another shard", queue.getName(), e);
+            client.disconnect("a delivery from queue " + queue.getName() + " has failed");
+        }
+    }
+
+    private void deliverWaiting(RemoteConsumer target) throws Exception {
+        while (!waiting.isEmpty() && target.handle(waiting.getFirst()) == HandleStatus.HANDLED) {
+            var ref = waiting.removeFirst();
+            waitingBytes -= ref.bytes();
+            ref.source().onHandedOver(ref.id().delivery());
+            ref.setInDelivery(true);
+            var isConverted = target.deliver(ref);
+            if (isBrowser()) {
+                // An AMQP link has yet to write the message, on a thread of its own.
+                client.afterPendingWrites(() -> onAcknowledged(ref));
+            } else if (!isConverted && target.removeReferenceByID(ref.getMessageID()) != null) {
+                target.metricsAcknowledge(ref, null);
+                send(List.of(ref.withOutcome(Frame.Outcome.UNCONVERTIBLE)));
+            }
+        }
+    }
+
+    /** While the memory is used up, a consumer gets one message at a time, and none until it has settled the others. */
+    private void grant(RemoteConsumer target, boolean isExact) {
+        var max = WINDOW;
+        if (memory.isFull()) {
+            max = attachments.all().stream().anyMatch(Attachment::hasUnsettled) ? ClientCredit.NONE : ONE_MESSAGE;
+            if (!isShortOfMemory) {
+                isShortOfMemory = true;
+                context.after(
+                        MEMORY_CHECK_PERIOD,
+                        () -> execute(() -> {
+                            isShortOfMemory = false;
+                            prompt();
+                        }));
+            }
+        }
+        var wanted = target.credit().minus(waiting.size(), waitingBytes, max);
+        attachments.all().forEach(attachment -> attachment.grant(wanted, isExact));
+    }
+
+    /** Gives back what the client has not got. A browser or a non-destructive queue would not deliver it again. */
+    private void recall() {
+        if (!isBrowser() && !attachments.isNonDestructive()) {
+            attachments.all().forEach(Attachment::recall);
+            discardWaiting();
+        }
+    }
+
+    void discardWaiting() {
+        waiting.forEach(ref -> ref.free(memory));
+        waiting.clear();
+        waitingBytes = 0;
+    }
+
+    void onDelivery(Attachment source, Frame.Deliver delivery) {
+        execute(() -> {
+            if (!attachments.all().contains(source) || !source.accept(delivery)) {
+                return;
+            }
+            try {
+                var message =
+                        delivery.message().decodeKeepingId(context.server().getStorageManager());
+                var ref = new ProxyReference(message, queue, source, delivery);
+                ref.retain(memory);
+                waiting.add(ref);
+                waitingBytes += ref.bytes();
+                hasReportedEnd = false;
+                prompt();
+            } catch (Exception e) {
+                LOG.warn("Failed to receive a message of queue {} from another shard", queue.getName(), e);
+                attachments.close();
+                client.disconnect("a delivery from queue " + queue.getName() + " has failed");
+            }
+        });
+    }
+
+    void onEndOfQueue(Attachment source, int recalls) {
+        execute(() -> source.onEndOfQueue(recalls));
+        prompt();
+    }
+
+    void onLinkLost(Attachment source) {
+        execute(() -> attachments.onLinkLost(source));
+    }
+
+    void onQueueDeleted(Attachment source) {
+        execute(() -> attachments.onQueueDeleted(source));
+    }
+
+    /** Tells the client that its consumer has ended together with its queue. */
+    void reportDeletion() {
+        if (consumer != null && !consumer.isClosed()) {
+            consumer.disconnect();
+        }
+    }
+
+    void onAcknowledged(ProxyReference ref) {
+        execute(() -> settle(ref));
+    }
+
+    private boolean settle(ProxyReference ref) {
+        var wasOpen = ref.free(memory);
+        if (wasOpen) {
+            ref.source().onSettled();
+        }
+        if (isShortOfMemory) {
+            prompt();
+        }
+        return wasOpen;
+    }
+
+    /** Passes on the outcomes. Later messages are recalled first, so that a returned message keeps its place in the order. */
+    void release(List<ProxyReference> refs) {
+        if (refs.isEmpty()) {
+            return;
+        }
+        execute(() -> {
+            if (refs.get(0).outcome() != Frame.Outcome.EXPIRED) {
+                recall();
+            }
+            send(refs);
+            prompt();
+        });
+    }
+
+    private void send(List<ProxyReference> refs) {
+        var frames = new LinkedHashMap<Map.Entry<Attachment, Frame.Outcome>, List<Frame.Released>>();
+        for (var ref : refs) {
+            if (settle(ref)) {
+                var isRefused = consumer != null && ConsumerRejections.hasRejected(consumer, ref);
+                frames.computeIfAbsent(Map.entry(ref.source(), ref.outcome()), first -> new ArrayList<>())
+                        .add(new Frame.Released(ref.id().delivery(), ref.getDeliveryCount(), isRefused));
+            }
+        }
+        frames.forEach((key, released) -> {
+            released.sort(Comparator.comparingLong(Frame.Released::delivery));
+            key.getKey().owner().link().send(new Frame.Release(key.getKey().number(), key.getValue(), released));
+        });
+    }
+
+    /** Runs the action when the client's earlier sends have arrived, and the owners have delivered all that the credit allows. */
+    void flush(Runnable then) {
+        execute(() -> {
+            var sent = attachments.all().isEmpty()
+                    ? CompletableFuture.<Void>completedFuture(null)
+                    : client.earlierSends(queue.getAddress());
+            BackgroundTasks.whenDone(sent, (done, never) -> execute(() -> flushOwners(then)));
+        });
+    }
+
+    private void flushOwners(Runnable then) {
+        pump(true);
+        var responses = attachments.all().stream()
+                .map(attachment -> attachment.owner().call(call -> new Frame.Flush(call, attachment.number())))
+                .toList();
+        BackgroundTasks.whenDone(
+                Futures.allOf(responses),
+                (done, lostLink) -> execute(() -> {
+                    pump(false);
+                    if (consumer != null && !consumer.isClosed()) {
+                        then.run();
+                    }
+                }));
+    }
+
+    /** Closes the real consumers, and holds the responses of a session until then. */
+    void close(@Nullable OperationContext responses) {
+        var detached = new CompletableFuture<Void>();
+        execute(() -> BackgroundTasks.whenDone(attachments.close(), (done, never) -> detached.complete(null)));
+        client.addDetachment(detached);
+        if (responses != null) {
+            context.responses().hold(responses, detached);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureFailure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+
+/** Finds a queue among the shards for one client. A subscription is on the shards of its topic, which its name does not tell. */
+final class QueueLocator {
+    /** More than a connection can have consumers of by default. */
+    private static final int REMEMBERED_MAX = 10_000;
+
+    /** How long a search waits for a shard that has not responded yet. */
+    private static final Duration SEARCH_MAX = Duration.ofSeconds(5);
+
+    private final RemoteContext context;
+    private final RemoteClient client;
+
+    /** The address of each queue of another shard that the client has recently created or found. */
+    private final Map<SimpleString, SimpleString> addresses =
+            Collections.synchronizedMap(new LinkedHashMap<>(4, 0.75f, true) {
+                private static final long serialVersionUID = 1L;
+
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<SimpleString, SimpleString> eldest) {
+                    return size() > REMEMBERED_MAX;
+                }
+            });
+
+    /**
+     * The result of a search.
+     *
+     * @param silent the shards that have not responded, unless the queue was found
+     */
+    record Search(Optional<RemoteQueue> queue, List<Integer> silent) {}
+
+    /**
+     * Where to create the real consumers of a queue.
+     *
+     * @param ifMissing the configuration with which an owner creates the queue, or an empty string
+     */
+    record Placement(SimpleString address, List<Integer> shards, String ifMissing) {}
+
+    QueueLocator(RemoteContext context, RemoteClient client) {
+        this.context = context;
+        this.client = client;
+    }
+
+    void remember(QueueConfiguration queue) {
+        addresses.put(queue.getName(), queue.getAddress());
+    }
+
+    void forget(SimpleString name) {
+        addresses.remove(CompositeAddress.extractQueueName(name));
+    }
+
+    /** Returns the address that the queue has, as far as this shard can tell without asking. */
+    SimpleString addressOf(SimpleString name) {
+        if (CompositeAddress.isFullyQualified(name)) {
+            return CompositeAddress.extractAddressName(name);
+        }
+        var local = context.server().locateQueue(name);
+        return local != null ? local.getAddress() : addresses.getOrDefault(name, name);
+    }
+
+    List<Integer> shardsOf(SimpleString address) {
+        return context.owners().shardsMatching(address.toString());
+    }
+
+    /** Returns the shards that may have the queue, including this one. */
+    List<Integer> candidates(SimpleString name) {
+        var isPlaced = CompositeAddress.isFullyQualified(name)
+                || context.server().locateQueue(name) != null
+                || TenantResolver.isGeneratedName(name.toString())
+                || TenantResolver.isBrokerAddress(
+                        name.toString(), context.server().getConfiguration());
+        return isPlaced ? shardsOf(addressOf(name)) : client.visibleShards();
+    }
+
+    /** Asks all candidates at once, and completes with the first queue that is found. */
+    CompletableFuture<Search> search(SimpleString name) {
+        var result = new CompletableFuture<Search>();
+        var silent = new ConcurrentSkipListSet<>(candidates(name));
+        if (context.server().locateQueue(CompositeAddress.extractQueueName(name)) == null) {
+            silent.remove(context.shard());
+        }
+        var responses = new ArrayList<CompletableFuture<?>>();
+        for (var shard : List.copyOf(silent)) {
+            responses.add(client.request(shard, Frame.Operation.QUERY_QUEUE, name.toString())
+                    .thenAccept(values -> {
+                        silent.remove(shard);
+                        RemoteQueue.parse(values).ifPresent(found -> {
+                            remember(found.configuration());
+                            result.complete(new Search(Optional.of(found), List.of()));
+                        });
+                    }));
+        }
+        BackgroundTasks.whenDone(
+                CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+                        .orTimeout(SEARCH_MAX.toMillis(), TimeUnit.MILLISECONDS),
+                (done, failure) -> {
+                    var cause = failure == null ? null : FutureFailure.cause(failure);
+                    if (cause instanceof ActiveMQException && !(cause instanceof ShardUnavailableException)) {
+                        result.completeExceptionally(cause);
+                    }
+                    result.complete(new Search(Optional.empty(), List.copyOf(silent)));
+                });
+        return result;
+    }
+
+    /** Works like {@link #search}, but fails if a shard that is known to be the queue's place does not respond. */
+    CompletableFuture<Search> searchOwners(SimpleString name) {
+        return search(name)
+                .thenCompose(search -> search.silent().stream()
+                        .filter(shardsOf(addressOf(name))::contains)
+                        .findAny()
+                        .map(shard -> CompletableFuture.<Search>failedFuture(ShardUnavailableException.of(shard)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(search)));
+    }
+
+    /** Finds the owners of a consumer's queue. A wildcard subscription is created where an earlier attempt has not reached. */
+    CompletableFuture<Placement> placeConsumer(SimpleString name, boolean mayCreate) {
+        return searchOwners(name).thenCompose(search -> {
+            if (search.queue().isPresent()) {
+                var queue = search.queue().get().configuration();
+                var shards = shardsOf(queue.getAddress());
+                var missingPart = queue.setId(null)
+                        .setAutoCreated(false)
+                        .setAutoCreateAddress(true)
+                        .toJSON();
+                return CompletableFuture.completedFuture(
+                        new Placement(queue.getAddress(), shards, shards.size() > 1 ? missingPart : ""));
+            }
+            var address = CompositeAddress.extractAddressName(name);
+            if (mayCreate && addressOf(name).equals(address)) {
+                var queue = QueueConfiguration.of(name)
+                        .setRoutingType(RoutingType.ANYCAST)
+                        .setAutoCreated(true);
+                return CompletableFuture.completedFuture(new Placement(address, shardsOf(address), queue.toJSON()));
+            }
+            return CompletableFuture.failedFuture(
+                    search.silent().isEmpty()
+                            ? ActiveMQMessageBundle.BUNDLE.noSuchQueue(name)
+                            : ShardUnavailableException.of(search.silent().get(0)));
+        });
+    }
+}

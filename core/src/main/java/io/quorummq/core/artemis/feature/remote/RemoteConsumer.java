@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The consumer that a client's protocol works with when its queue is on another shard. */
+public final class RemoteConsumer extends ServerConsumerImpl {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteConsumer.class);
+
+    /** Replaces the node ID in the binding, so that the post office does not take it for that of a local queue. */
+    private static final SimpleString PROXY = SimpleString.of("-proxy");
+
+    private final ProxyFeed feed;
+    private final ServerSession session;
+    private volatile boolean isStarted;
+
+    /** Whether a core client has taken back its credit, as it does after each {@code receive} without prefetch. */
+    private volatile boolean isCreditRevoked;
+
+    private volatile boolean hasUnconvertible;
+
+    /**
+     * The state of the session that creates a consumer.
+     *
+     * @param preAcknowledges whether messages are acknowledged before they are delivered
+     */
+    public record SessionState(
+            ServerSession session, SessionCallback callback, boolean isStarted, boolean preAcknowledges) {}
+
+    RemoteConsumer(ActiveMQServer server, SessionState state, ConsumerRequest request, ProxyQueue queue)
+            throws Exception {
+        super(
+                request.id(),
+                state.session(),
+                new LocalQueueBinding(queue.getAddress(), queue, PROXY),
+                null,
+                request.priority(),
+                state.isStarted(),
+                request.isBrowser(),
+                server.getStorageManager(),
+                state.callback(),
+                state.preAcknowledges(),
+                false,
+                server.getManagementService(),
+                request.supportsLargeMessages(),
+                request.credits(),
+                server);
+        this.feed = queue.feed();
+        this.session = state.session();
+        this.isStarted = state.isStarted() || request.isBrowser();
+        if (request.isBrowser()) {
+            browserDeliverer = new BrowserDeliverer(browserDeliverer.iterator) {
+                @Override
+                public synchronized void run() {
+                    feed.prompt();
+                }
+            };
+        }
+    }
+
+    ClientCredit credit() {
+        return isStarted ? ClientCredit.of(this) : ClientCredit.NONE;
+    }
+
+    /**
+     * Returns whether messages that wait for this consumer should go to others. Running out of bytes is no reason, because the
+     * owner can only estimate the size of a message in the client's protocol.
+     */
+    boolean wantsNothing() {
+        return isCreditRevoked || credit().messages() <= 0;
+    }
+
+    /** Records that the message which is being delivered cannot be converted for the client. Its owner decides what happens to it. */
+    public void onUnconvertible(MessageReference ref, Throwable reason) {
+        if (!isBrowseOnly()) {
+            LOG.warn(
+                    "Queue {}: message {} from another shard cannot be converted for a consumer: {}",
+                    getQueueName(),
+                    ref.getMessageID(),
+                    reason.toString());
+            hasUnconvertible = true;
+        }
+    }
+
+    /** Delivers a message that {@link #handle} has accepted, and returns false if it could not be converted. */
+    boolean deliver(MessageReference ref) throws Exception {
+        hasUnconvertible = false;
+        proceedDeliver(ref);
+        return !hasUnconvertible;
+    }
+
+    @Override
+    public void setStarted(boolean started) {
+        isStarted = started || isBrowseOnly();
+        super.setStarted(started);
+        feed.prompt();
+    }
+
+    @Override
+    public void receiveCredits(int credits) {
+        isCreditRevoked = credits == 0;
+        super.receiveCredits(credits);
+        feed.prompt();
+    }
+
+    /** Runs the action when the owners have delivered all that the credit allows. */
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public void forceDelivery(long sequence, Runnable then) {
+        promptDelivery();
+        feed.flush(then);
+    }
+
+    /** Closes the consumer, and holds the session's responses until the owners have taken their messages back. */
+    @Override
+    public synchronized void close(boolean failed) throws Exception {
+        if (isClosed()) {
+            return;
+        }
+        setStarted(false);
+        // The superclass would release them only after the session's earlier writes, when the real consumer is gone.
+        feed.release(cancelRefs(failed, false, null).stream()
+                .map(ref -> ((ProxyReference) ref).withOutcome(Frame.Outcome.RETURN))
+                .toList());
+        feed.close(session.getSessionContext());
+        super.close(failed);
+    }
+}

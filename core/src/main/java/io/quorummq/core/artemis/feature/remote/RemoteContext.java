@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.feature.consumer.ClientCloser;
+import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds what all components for remote consumers of one engine share. */
+final class RemoteContext {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteContext.class);
+
+    private final ActiveMQServer server;
+    private final EngineContext engine;
+    private final TenantResolver owners;
+    private final DeferredResponses responses;
+    private final LinkTransport loopback;
+    private final AtomicLong numbers = new AtomicLong();
+    private volatile @Nullable LinkTransport transport;
+    private volatile boolean isStopping;
+    private @Nullable CompletableFuture<Void> idsReserved;
+
+    RemoteContext(
+            ActiveMQServer server,
+            EngineContext engine,
+            TenantResolver owners,
+            DeferredResponses responses,
+            LinkTransport loopback) {
+        this.server = server;
+        this.engine = engine;
+        this.owners = owners;
+        this.responses = responses;
+        this.loopback = loopback;
+    }
+
+    ActiveMQServer server() {
+        return server;
+    }
+
+    EngineContext engine() {
+        return engine;
+    }
+
+    TenantResolver owners() {
+        return owners;
+    }
+
+    int shard() {
+        return owners.shard();
+    }
+
+    DeferredResponses responses() {
+        return responses;
+    }
+
+    OutboxEngine outboxes() {
+        return engine.part(OutboxEngine.class);
+    }
+
+    /** Returns a number for a client, a consumer or a call. */
+    long nextNumber() {
+        return numbers.incrementAndGet();
+    }
+
+    void connect(LinkTransport connected) {
+        transport = connected;
+    }
+
+    boolean isEnabled() {
+        return transport != null && engine.level().allows(FeatureLevel.REMOTE_CONSUMERS);
+    }
+
+    boolean isStopping() {
+        return isStopping;
+    }
+
+    void stop() {
+        isStopping = true;
+    }
+
+    /** Sends a packet to a shard, which may be this one. */
+    CompletableFuture<byte[]> call(int shard, Packet packet) {
+        var route = shard == shard() ? loopback : transport;
+        if (route == null) {
+            return CompletableFuture.failedFuture(ShardUnavailableException.of(shard));
+        }
+        return packet.kind() == Packet.Kind.OPEN
+                ? idsReserved().thenCompose(reserved -> route.call(shard, packet.bytes()))
+                : route.call(shard, packet.bytes());
+    }
+
+    /** Other shards may learn this leader's storage IDs only when no later leader can use them again. */
+    private synchronized CompletableFuture<Void> idsReserved() {
+        if (idsReserved == null) {
+            idsReserved = confirmLeadership();
+        }
+        return idsReserved;
+    }
+
+    /** Completes once a new write is durable, which proves that no other leader had taken over before this call. */
+    CompletableFuture<Void> confirmLeadership() {
+        return write(responses::holdUntilEarlierWritesDurable);
+    }
+
+    /** Runs work on this thread, and completes when its writes are durable. */
+    CompletableFuture<Void> write(Writes work) {
+        try (var operation = new StorageOperation(server)) {
+            work.run();
+            return operation.whenDurable(true).thenApply(durable -> null);
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Runs a step of a commit at once, or else when no backup is choosing the last entries of the shards. */
+    void afterBackupPause(Runnable step) {
+        if (outboxes().pause().isActive()) {
+            after(Duration.ofMillis(25), () -> afterBackupPause(step));
+        } else {
+            step.run();
+        }
+    }
+
+    void execute(Runnable task) {
+        execute(server.getThreadPool(), task);
+    }
+
+    /** Runs a task, unless the engine has stopped. */
+    void execute(@Nullable Executor executor, Runnable task) {
+        try {
+            if (executor != null) {
+                executor.execute(task);
+            }
+        } catch (RejectedExecutionException stopped) {
+            LOG.debug("Dropped a task, because the engine has stopped", stopped);
+        }
+    }
+
+    /** Runs a task on the engine's pool after a delay, unless the engine is stopping. */
+    void after(Duration delay, Runnable task) {
+        var timer = server.getScheduledPool();
+        if (!isStopping && timer != null) {
+            execute(later -> BackgroundTasks.after(timer, delay, later), () -> execute(task));
+        }
+    }
+
+    /** Closes a client's connection as a failover would. No response that is sent after this call reaches the client. */
+    void disconnect(RemotingConnection connection, String reason) {
+        var isNews = !isStopping && connection.getTransportConnection().isOpen();
+        connection.getTransportConnection().forceClose();
+        if (!isNews) {
+            return;
+        }
+        LOG.info("Closing the connection from {}, because {}", connection.getRemoteAddress(), reason);
+        BackgroundTasks.logFailure(
+                new ClientCloser(server).closeConnection(connection, reason),
+                "closing the connection from " + connection.getRemoteAddress());
+    }
+
+    interface Writes {
+        void run() throws Exception;
+    }
+}

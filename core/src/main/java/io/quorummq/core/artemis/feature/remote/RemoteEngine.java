@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.InternalBranch;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.DelegatedLogin;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.memory.MemoryBudget;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/** The part of the engine that serves its queues to the clients of other shards, and theirs to its own clients. */
+public final class RemoteEngine implements EnginePart {
+    private static final Duration CHECK_PERIOD = Duration.ofMillis(200);
+
+    /** Replies may take this fraction (one in N) of the memory, so that consumers cannot keep them from being sent. */
+    private static final int REPLY_PARTS = 4;
+
+    private final RemoteContext context;
+    private final UnconvertibleMessageHandler unconvertible;
+    private final Branches branches;
+    private final Decisions decisions;
+    private final RemoteClient.Shared shared;
+    private final RemoteReplies replies;
+    private final Map<Integer, OwnerLink> served = new ConcurrentHashMap<>();
+    private final Map<ClientKey, RemoteNames> clients = new ConcurrentHashMap<>();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
+    private volatile boolean isStarted;
+
+    private record ClientKey(RemotingConnection connection, String account) {}
+
+    public RemoteEngine(
+            ActiveMQServer server,
+            EngineContext engine,
+            TenantResolver owners,
+            DeferredResponses responses,
+            UnconvertibleMessageHandler unconvertible) {
+        this.context = new RemoteContext(server, engine, owners, responses, (self, request) -> receive(request));
+        this.unconvertible = unconvertible;
+        this.branches = new Branches(context);
+        this.decisions = new Decisions(context);
+        var bytes = engine.budget().bytes(MemoryBudget.Share.MESSAGES_IN_TRANSIT);
+        this.shared = new RemoteClient.Shared(
+                new ProxyLinks(context, this::startChecks), decisions, new TransitMemory(bytes - bytes / REPLY_PARTS));
+        this.replies = new RemoteReplies(context, new TransitMemory(bytes / REPLY_PARTS));
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(branches, decisions);
+    }
+
+    @Override
+    public Map<Byte, Consumer<RecordInfo>> recordReaders() {
+        return Map.of(Decisions.RECORD_TYPE, decisions::read);
+    }
+
+    /** Sets the way to the other shards. Without one, clients reach only the queues of this shard. */
+    public void connect(LinkTransport transport) {
+        context.connect(transport);
+    }
+
+    @Override
+    public void start() {
+        isStarted = true;
+        if (!branches.isEmpty()
+                || !decisions.isEmpty()
+                || !context.owners().sharingShards().isEmpty()) {
+            startChecks();
+        }
+    }
+
+    /** An engine that never works with another shard runs no timer. */
+    private void startChecks() {
+        if (!isChecking.get() && !isChecking.getAndSet(true)) {
+            context.after(CHECK_PERIOD, this::check);
+        }
+    }
+
+    private void check() {
+        if (context.isStopping()) {
+            return;
+        }
+        context.after(CHECK_PERIOD, this::check);
+        shared.links().check();
+        served.values().forEach(owner -> owner.link().check());
+        branches.check();
+        decisions.check();
+    }
+
+    /** Returns the access to other shards for a client, or an empty result if it can use only this shard. */
+    public Optional<RemoteNames> namesOf(SecurityAuth user) {
+        if (!context.owners().hasRanges() || !context.isEnabled()) {
+            return Optional.empty();
+        }
+        var connection = user.getRemotingConnection();
+        if (connection instanceof DelegatedLogin || connection instanceof MQTTConnection) {
+            return Optional.empty();
+        }
+        var key = new ClientKey(connection, CredentialSecurityManager.accountOf(user));
+        var known = clients.get(key);
+        return Optional.of(known != null ? known : register(key));
+    }
+
+    private RemoteNames register(ClientKey key) {
+        var created = new RemoteNames(new RemoteClient(context, shared, key.connection(), key.account()), replies);
+        var known = clients.putIfAbsent(key, created);
+        if (known != null) {
+            return known;
+        }
+        context.engine().part(ResourceLimitEngine.class).of(key.connection()).whenClosed(() -> {
+            clients.remove(key);
+            created.client().close();
+        });
+        return created;
+    }
+
+    /** Returns whether clients other than those of MQTT can use the queues of other shards. */
+    public boolean isEnabled() {
+        return context.isEnabled();
+    }
+
+    /**
+     * Prepares an XA transaction that has received messages from other shards. The responses of this thread's client are held until
+     * that is durable.
+     *
+     * @return false if it has no such messages, and the caller must prepare it
+     */
+    public static boolean prepare(Transaction tx) {
+        var acks = RemoteAcks.find(tx);
+        acks.ifPresent(RemoteAcks::prepare);
+        return acks.isPresent();
+    }
+
+    public Branches branches() {
+        return branches;
+    }
+
+    /** Returns the heap that the messages of other shards' queues occupy until their consumers have settled them. */
+    public long transitBytes() {
+        return shared.memory().bytes();
+    }
+
+    /**
+     * Handles a request that another shard's {@link LinkTransport} has sent. The work is done on a thread of this engine. The future
+     * may never complete if the engine stops.
+     */
+    public CompletableFuture<byte[]> receive(byte[] request) {
+        try {
+            return dispatch(Packet.parse(request));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletableFuture<byte[]> dispatch(Packet packet) {
+        var isOfLink = packet.kind() != Packet.Kind.INQUIRE && packet.kind() != Packet.Kind.COMMIT;
+        if (!isStarted || (context.isStopping() && isOfLink)) {
+            throw new IllegalStateException("the shard's broker is not running");
+        }
+        var pool = context.server().getThreadPool();
+        var toOwner = Optional.ofNullable(served.get(packet.source()))
+                .map(OwnerLink::link)
+                .filter(link -> link.id() == packet.id());
+        return switch (packet.kind()) {
+            case OPEN -> accept(packet).receive(packet);
+            case TO_OWNER -> requireKnown(toOwner).receive(packet);
+            case TO_PROXY ->
+                requireKnown(shared.links().find(packet.source(), packet.id())).receive(packet);
+            case PROXY_CLOSED -> discard(toOwner);
+            case OWNER_CLOSED -> discard(shared.links().find(packet.source(), packet.id()));
+            case INQUIRE -> CompletableFuture.completedFuture(packet.id()).thenComposeAsync(decisions::outcomeOf, pool);
+            case COMMIT ->
+                CompletableFuture.completedFuture(new InternalBranch(packet.source(), packet.id()))
+                        .thenComposeAsync(branches::commit, pool)
+                        .thenApply(committed -> new byte[0]);
+        };
+    }
+
+    /** Replaces the shard's earlier link. A deposed leader cannot displace its successor, whose IDs are higher. */
+    private synchronized Link accept(Packet open) {
+        var earlier = served.get(open.source());
+        if (earlier != null
+                && earlier.link().id() >= open.id()
+                && !earlier.link().isClosed()) {
+            throw new IllegalStateException("a later leader of shard " + open.source() + " has a link");
+        }
+        if (earlier != null) {
+            earlier.link().close();
+        }
+        var executor = earlier == null ? context.server().getExecutorFactory().getExecutor() : earlier.executor();
+        var owner = new OwnerLink(context, open, executor, branches, unconvertible);
+        served.put(open.source(), owner);
+        startChecks();
+        return owner.link();
+    }
+
+    private static Link requireKnown(Optional<Link> link) {
+        return link.orElseThrow(() -> new IllegalStateException("the link was discarded"));
+    }
+
+    private static CompletableFuture<byte[]> discard(Optional<Link> link) {
+        link.ifPresent(Link::close);
+        return CompletableFuture.completedFuture(new byte[0]);
+    }
+
+    @Override
+    public synchronized void close() {
+        context.stop();
+        shared.links().close();
+        served.values().forEach(owner -> owner.link().close());
+    }
+}

@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Futures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.AddressQueryResult;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.impl.QueueConfigurationUtils;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Queries, creates, consumes and deletes the queues and addresses of other shards for one client. Names have the tenant's prefix
+ * and not the protocol's. The methods block until the owners have responded, because Artemis calls them synchronously.
+ */
+public final class RemoteNames {
+    /** How long a core client waits to learn whether a queue exists. It may only want to send, which needs no other shard. */
+    private static final Duration PRODUCER_QUERY_MAX = Duration.ofSeconds(1);
+
+    private final RemoteContext context;
+    private final RemoteClient client;
+    private final QueueLocator queues;
+    private final RemoteReplies replies;
+
+    /** The last queue that was reported as missing although a shard had not responded. */
+    private volatile @Nullable SimpleString unconfirmed;
+
+    RemoteNames(RemoteClient client, RemoteReplies replies) {
+        this.context = client.context();
+        this.client = client;
+        this.queues = client.queues();
+        this.replies = replies;
+    }
+
+    RemoteClient client() {
+        return client;
+    }
+
+    /** Returns whether any name that the client can see is on another shard. */
+    public boolean seesOtherShards() {
+        return client.visibleShards().size() > 1;
+    }
+
+    /** Returns whether another shard has the address, or names that it matches. */
+    public boolean isRemote(SimpleString address) {
+        return !queues.shardsOf(address).equals(List.of(context.shard()));
+    }
+
+    /** Returns whether another shard may have the queue or a part of it. */
+    public boolean mayBeRemote(SimpleString queue) {
+        return !queues.candidates(queue).equals(List.of(context.shard()));
+    }
+
+    /** Looks for a queue that {@linkplain #mayBeRemote may be remote}. The result is empty if the local response applies. */
+    public Optional<QueueQueryResult> queryQueue(SimpleString name) throws Exception {
+        var unanswered = new QueueLocator.Search(Optional.empty(), List.of(context.shard()));
+        var search = client.isCore()
+                ? client.block(client.afterDetachments(() -> queues.search(name))
+                        .completeOnTimeout(unanswered, PRODUCER_QUERY_MAX.toMillis(), TimeUnit.MILLISECONDS))
+                : client.await(() -> queues.searchOwners(name));
+        unconfirmed = search.silent().isEmpty() ? null : CompositeAddress.extractQueueName(name);
+        if (search.queue().isEmpty() && client.isCore()) {
+            return Optional.empty();
+        }
+        return Optional.of(resultOf(
+                search.queue().orElseGet(() -> new RemoteQueue(QueueConfiguration.of(name), 0, 0)),
+                search.queue().isPresent()));
+    }
+
+    private QueueQueryResult resultOf(RemoteQueue queue, boolean exists) {
+        var settings = settingsOf(queue.configuration().getAddress());
+        QueueConfigurationUtils.applyDynamicDefaults(queue.configuration(), settings);
+        return new QueueQueryResult(
+                queue.configuration(),
+                queue.consumers(),
+                queue.messages(),
+                settings.isAutoCreateQueues(),
+                exists,
+                settings.getDefaultConsumerWindowSize());
+    }
+
+    /** Returns a {@linkplain #isRemote remote} address, if it exists. */
+    public Optional<AddressInfo> findAddress(SimpleString name) throws Exception {
+        var address = CompositeAddress.extractAddressName(name);
+        var found = onOwners(address, Frame.Operation.QUERY_ADDRESS, address.toString());
+        return found.stream().anyMatch(List::isEmpty)
+                ? Optional.empty()
+                : Optional.of(RemoteAddress.parse(found.get(0).get(0)).named(address));
+    }
+
+    public AddressQueryResult queryAddress(SimpleString name) throws Exception {
+        var found = findAddress(name);
+        var settings = settingsOf(name);
+        return new AddressQueryResult(
+                CompositeAddress.extractAddressName(name),
+                found.map(AddressInfo::getRoutingTypes).orElse(null),
+                -1,
+                false,
+                found.isPresent(),
+                settings.isAutoCreateAddresses(),
+                settings.isDefaultPurgeOnNoConsumers(),
+                settings.getDefaultMaxConsumers());
+    }
+
+    private AddressSettings settingsOf(SimpleString address) {
+        return context.server()
+                .getAddressSettingsRepository()
+                .getMatch(CompositeAddress.extractAddressName(address).toString());
+    }
+
+    public @Nullable SimpleString matchingQueue(SimpleString address, RoutingType routing) throws Exception {
+        var found = onOwners(address, Frame.Operation.MATCH_QUEUE, address.toString(), routing.name());
+        return found.stream()
+                .flatMap(List::stream)
+                .findFirst()
+                .map(SimpleString::of)
+                .orElse(null);
+    }
+
+    public void createAddress(AddressInfo address, boolean isAutoCreated) throws Exception {
+        var name = CompositeAddress.extractAddressName(address.getName());
+        onOwners(
+                name,
+                Frame.Operation.CREATE_ADDRESS,
+                name.toString(),
+                RemoteAddress.of(address).text(),
+                Boolean.toString(isAutoCreated));
+    }
+
+    public void deleteAddress(SimpleString address, boolean deletesQueues) throws Exception {
+        client.block(client.earlierSends(address));
+        onOwners(address, Frame.Operation.DELETE_ADDRESS, address.toString(), Boolean.toString(deletesQueues));
+    }
+
+    private List<List<String>> onOwners(SimpleString address, Frame.Operation operation, String... arguments)
+            throws Exception {
+        return client.await(() -> Futures.allOf(queues.shardsOf(address).stream()
+                .map(shard -> client.request(shard, operation, arguments))
+                .toList()));
+    }
+
+    /**
+     * Creates a queue on each shard of its address, after the client's earlier sends have arrived there.
+     *
+     * @return an object that has the queue's name and address, and is of no other use
+     */
+    public Queue createQueue(QueueConfiguration queue, boolean isShared) throws Exception {
+        var operation = isShared ? Frame.Operation.CREATE_SHARED_QUEUE : Frame.Operation.CREATE_QUEUE;
+        var isTemporary = queue.isTemporary() && !isShared;
+        // The queue may exist if an attempt has failed, or if the client was told too early that it does not.
+        var mayExist = new AtomicBoolean(queue.getName().equals(unconfirmed));
+        client.block(client.earlierSends(queue.getAddress()));
+        client.await(() -> {
+            var arguments = new String[] {queue.toJSON(), Boolean.toString(mayExist.getAndSet(true))};
+            return Futures.allOf(queues.shardsOf(queue.getAddress()).stream()
+                    .map(shard -> client.shared()
+                            .links()
+                            .with(
+                                    shard,
+                                    owner -> client.request(shard, operation, arguments)
+                                            .thenRun(() -> {
+                                                if (isTemporary) {
+                                                    owner.addTemporaryQueue(client, queue.getName());
+                                                }
+                                            })))
+                    .toList());
+        });
+        queues.remember(queue);
+        var created = new ProxyQueue(
+                client, new ConsumerRequest(0, queue.getName(), null, 0, false, false, null, false, false));
+        created.resemble(queue);
+        return created;
+    }
+
+    /**
+     * Creates a queue with the parameters in a JMS destination's name, if that is allowed and its owner responds quickly. Failures
+     * are ignored, because a producer does not depend on the owner.
+     */
+    public void tryAutoCreate(QueueConfiguration queue) throws Exception {
+        var shards = queues.shardsOf(queue.getAddress());
+        if (shards.size() == 1 && settingsOf(queue.getAddress()).isAutoCreateQueues()) {
+            client.block(client.request(shards.get(0), Frame.Operation.CREATE_QUEUE, queue.toJSON(), "true")
+                    .exceptionally(ignored -> List.of())
+                    .completeOnTimeout(List.of(), PRODUCER_QUERY_MAX.toMillis(), TimeUnit.MILLISECONDS));
+        }
+    }
+
+    /**
+     * Deletes a queue on each shard of its address.
+     *
+     * @param isOfSession false if an OpenWire connection asks, to which other rules apply than to a session
+     */
+    public void deleteQueue(SimpleString name, boolean isOfSession) throws Exception {
+        var operation = isOfSession ? Frame.Operation.DELETE_QUEUE : Frame.Operation.DESTROY_QUEUE;
+        var address = client.await(() -> queues.placeConsumer(name, false)).address();
+        client.block(client.earlierSends(address));
+        client.await(() -> Futures.allOf(queues.shardsOf(address).stream()
+                .map(shard -> client.request(shard, operation, name.toString())
+                        .exceptionallyCompose(failure ->
+                                // An earlier attempt has deleted it, or this part of a wildcard was never created.
+                                FutureFailure.cause(failure) instanceof ActiveMQNonExistentQueueException missing
+                                                && !isKeptFrom(missing)
+                                        ? CompletableFuture.completedFuture(List.of())
+                                        : CompletableFuture.failedFuture(failure)))
+                .toList()));
+        queues.forget(name);
+        client.shared().links().forgetTemporaryQueue(client, CompositeAddress.extractQueueName(name));
+    }
+
+    /** Unsubscribing from a queue that is no subscription fails with the same type of error as a missing queue. */
+    private static boolean isKeptFrom(ActiveMQException error) {
+        return String.valueOf(error.getMessage()).contains(DeletionRules.NO_SUBSCRIPTION);
+    }
+
+    /** Creates the consumer of a queue that {@linkplain #mayBeRemote may be remote}. The session must add it to its own. */
+    public RemoteConsumer createConsumer(ConsumerRequest request, Supplier<RemoteConsumer.SessionState> session)
+            throws Exception {
+        var queue = new ProxyQueue(client, request);
+        var feed = queue.feed();
+        try {
+            if (request.isRestored()) {
+                feed.attachments().attachEventually();
+            } else {
+                client.await(() -> feed.attachments().attach(request.mayCreate()));
+            }
+            var consumer = new RemoteConsumer(context.server(), session.get(), request, queue);
+            feed.start(consumer);
+            return consumer;
+        } catch (Exception e) {
+            feed.close(null);
+            throw e;
+        }
+    }
+
+    /** Returns whether another shard has a temporary queue or topic with this name, which this shard does not have. */
+    public boolean findTemporary(SimpleString address) throws Exception {
+        return replies.find(client, address);
+    }
+
+    /** Describes the queue of an address that {@link #findTemporary} has found. */
+    public Optional<QueueQueryResult> queryTemporary(SimpleString name) {
+        if (!replies.wasFound(name)) {
+            return Optional.empty();
+        }
+        var queue = QueueConfiguration.of(name)
+                .setRoutingType(RoutingType.ANYCAST)
+                .setDurable(false)
+                .setTemporary(true);
+        return Optional.of(resultOf(new RemoteQueue(queue, 0, 0), true));
+    }
+
+    /** Sends a message to an address that {@link #findTemporary} has just found, at once or when the transaction has committed. */
+    public void reply(SimpleString address, @Nullable RoutingType routing, Message message, @Nullable Transaction tx)
+            throws Exception {
+        replies.send(client, address, routing, message, tx);
+    }
+}

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Poller;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends messages to the temporary queues and topics of other shards. Like those queues, the messages are not stored. */
+final class RemoteReplies {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteReplies.class);
+    private static final int REMEMBERED_MAX = 10_000;
+
+    /** How long a place is trusted, and so how long a producer may not learn that the queue was deleted. */
+    private static final Duration TRUSTED_MAX = Duration.ofSeconds(1);
+
+    private final RemoteContext context;
+    private final TransitMemory memory;
+    private final Map<String, Place> places = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Place> eldest) {
+            var isSurplus = size() > REMEMBERED_MAX;
+            if (isSurplus) {
+                context.owners().forgetRemoteTemporary(eldest.getKey());
+            }
+            return isSurplus;
+        }
+    });
+
+    private record Place(int shard, long foundNanos) {}
+
+    RemoteReplies(RemoteContext context, TransitMemory memory) {
+        this.context = context;
+        this.memory = memory;
+    }
+
+    boolean wasFound(SimpleString address) {
+        return places.containsKey(address.toString());
+    }
+
+    /** Asks the other shards for a temporary address. One that is unavailable has lost its temporary addresses. */
+    boolean find(RemoteClient client, SimpleString address) throws Exception {
+        var name = address.toString();
+        var known = places.get(name);
+        if (known != null && Poller.SYSTEM.since(known.foundNanos()).compareTo(TRUSTED_MAX) < 0) {
+            return true;
+        }
+        var found = new CompletableFuture<Optional<Integer>>();
+        var responses = client.visibleShards().stream()
+                .filter(shard -> shard != context.shard())
+                .map(shard -> client.request(shard, Frame.Operation.QUERY_ADDRESS, name)
+                        .thenAccept(values -> {
+                            if (!values.isEmpty()
+                                    && RemoteAddress.parse(values.get(0)).isTemporary()) {
+                                found.complete(Optional.of(shard));
+                            }
+                        }))
+                .toArray(CompletableFuture[]::new);
+        BackgroundTasks.whenDone(
+                CompletableFuture.allOf(responses), (done, unavailable) -> found.complete(Optional.empty()));
+        var shard = client.block(found);
+        if (shard.isPresent()) {
+            context.owners().addRemoteTemporary(name, client.tenant());
+            places.put(name, new Place(shard.get(), System.nanoTime()));
+        } else if (known != null) {
+            places.remove(name);
+            context.owners().forgetRemoteTemporary(name);
+        }
+        return shard.isPresent();
+    }
+
+    void send(
+            RemoteClient client,
+            SimpleString address,
+            @Nullable RoutingType routing,
+            Message message,
+            @Nullable Transaction tx)
+            throws Exception {
+        EncodedMessage encoded;
+        try {
+            requireRoom(address, message);
+            encoded = EncodedMessage.of(message);
+        } finally {
+            EncodedMessage.discard(message);
+        }
+        var place = places.get(address.toString());
+        if (place == null) {
+            throw new ActiveMQNonExistentQueueException("temporary queue " + address + " no longer exists");
+        }
+        memory.add(encoded.size());
+        Supplier<CompletableFuture<Void>> transfer = () -> client.shared()
+                .links()
+                .with(place.shard(), owner -> {
+                    var number = owner.introduce(client);
+                    return owner.call(call -> new Frame.Send(
+                            call, number, address.toString(), routing == null ? -1 : routing.getType(), encoded));
+                })
+                .handle((done, failure) -> onSent(address, encoded, failure));
+        if (tx == null) {
+            context.responses().hold(context.server().getStorageManager().getContext(), transfer.get());
+            return;
+        }
+        tx.addOperation(new TransactionOperationAbstract() {
+            @Override
+            public void afterCommit(Transaction same) {
+                var unused = transfer.get();
+            }
+
+            @Override
+            public void afterRollback(Transaction same) {
+                memory.add(-encoded.size());
+            }
+        });
+    }
+
+    private void requireRoom(SimpleString address, Message message) throws ActiveMQException {
+        var bytesMax = context.outboxes().messageBytesMax();
+        if (message.getWholeMessageSize() > bytesMax) {
+            throw new SendRejectedException("the message to " + address + " has " + message.getWholeMessageSize()
+                    + " bytes; allowed for an address on another shard: " + bytesMax);
+        }
+        if (memory.isFull()) {
+            throw new ActiveMQAddressFullException("cannot send to " + address + ": " + memory.bytes()
+                    + " bytes are on their way to temporary queues of other shards; allowed: " + memory.bytesMax());
+        }
+    }
+
+    private @Nullable Void onSent(SimpleString address, EncodedMessage message, @Nullable Throwable failure) {
+        memory.add(-message.size());
+        if (failure != null) {
+            LOG.debug("Dropped a message for temporary queue {}", address, failure);
+            // The next send then looks for the queue again, and fails if it is gone.
+            places.computeIfPresent(
+                    address.toString(),
+                    (same, place) -> new Place(place.shard(), System.nanoTime() - TRUSTED_MAX.toNanos()));
+        }
+        return null;
+    }
+}

@@ -71,8 +71,11 @@ final class ProxyFeed {
     }
 
     void start(RemoteConsumer created) {
-        execute(() -> consumer = created);
-        prompt();
+        execute(() -> {
+            consumer = created;
+            // A prompt that was pending has absorbed the later ones, and has run without a consumer.
+            pump(false);
+        });
     }
 
     /** Delivers the waiting messages and updates the owners' credit soon. */

@@ -42,7 +42,7 @@ final class RemoteMode {
             var directory = Files.createDirectories(home.resolve("front"));
             var front = with(false, () -> factory.apply(directory));
             front.serveLoginsOf(owner, UNUSED_PREFIX);
-            var unused = new LinkedShards(List.of(owner, front.asShard(1)), UNUSED_PREFIX);
+            var unused = new LinkedShards(List.of(owner, front), UNUSED_PREFIX);
             return front;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -80,7 +80,7 @@ public final class TestEngine implements AutoCloseable {
     private final InstantSource clock;
     private final Map<String, Credential> credentials =
             new ConcurrentHashMap<>(Map.of(CREDENTIAL.secretId(), CREDENTIAL));
-    private Function<String, Credential> logins = credentials::get;
+    private volatile Function<String, Credential> logins = credentials::get;
     private UnaryOperator<String> edit;
     private volatile int featureLevel = Integer.MAX_VALUE;
     private ExternalLogins externalLogins = ExternalLogins.DISABLED;
@@ -113,6 +113,7 @@ public final class TestEngine implements AutoCloseable {
         this.home = home;
         this.gateway = gateway;
         this.gatewayShard = gatewayShard;
+        this.shard = gateway == null ? gatewayShard : 0;
         this.port = gateway == null ? FreePort.next() : gateway.port("all").orElseThrow();
         this.edit = edit;
         this.settings = settings;
@@ -123,7 +124,7 @@ public final class TestEngine implements AutoCloseable {
         this.engine = start();
         if (gateway == null && RemoteMode.isOn()) {
             this.front = RemoteMode.frontOf(
-                    this, home, other -> new TestEngine(other, settings, engineSettings, clock, edit));
+                    this, home, other -> new TestEngine(other, settings, engineSettings, clock, edit, null, 1));
         }
     }
 
@@ -215,7 +216,7 @@ public final class TestEngine implements AutoCloseable {
                     engineSettings,
                     alarm,
                     storage,
-                    new TestCredentials(logins, externalLogins),
+                    new TestCredentials(id -> logins.apply(id), externalLogins),
                     clock,
                     new SecureRandom(),
                     needed -> needed <= featureLevel);
@@ -312,7 +313,7 @@ public final class TestEngine implements AutoCloseable {
         featureLevel = level;
     }
 
-    /** Makes this engine, from its next start, know the other's credentials with {@code --near} for the given name. */
+    /** Makes this engine know the other's credentials with {@code --near} for the given name. */
     void serveLoginsOf(TestEngine other, String name) {
         logins = id -> Optional.ofNullable(other.credentials.get(id))
                 .map(login -> login.withNear(name))

@@ -76,8 +76,9 @@ final class Attachments {
                             .toList();
                     var parts = created.stream().map(Map.Entry::getKey).toList();
                     var lost = parts.stream()
+                            .filter(part ->
+                                    part.isQueueDeleted() || part.owner().link().isClosed())
                             .map(part -> part.owner().link())
-                            .filter(Link::isClosed)
                             .findAny();
                     if (failure != null || lost.isPresent() || isClosed) {
                         parts.forEach(Attachment::detach);
@@ -190,8 +191,8 @@ final class Attachments {
     }
 
     void onQueueDeleted(Attachment source) {
+        source.onQueueDeleted();
         if (attached.contains(source)) {
-            source.onQueueDeleted();
             var unused = detach();
             onQueueMissing();
         }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.Accounts;
+import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.util.Map;
@@ -160,10 +161,12 @@ final class OwnerSession implements SessionCallback {
         Optional.ofNullable(consumers.get(consumer.getID())).ifPresent(OwnerConsumer::onEndOfQueue);
     }
 
-    /** Counts no attempt, because Artemis cancels deliveries here only when this engine stops. */
+    /** Artemis cancels deliveries here only when this engine stops or a delivery fails, which is an attempt for that message. */
     @Override
     public boolean updateDeliveryCountAfterCancel(ServerConsumer consumer, MessageReference ref, boolean failed) {
-        ref.decrementDeliveryCount();
+        if (!DeliveryAttemptTracker.isCharged(consumer, ref)) {
+            ref.decrementDeliveryCount();
+        }
         return true;
     }
 

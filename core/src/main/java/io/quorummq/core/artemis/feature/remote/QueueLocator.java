@@ -85,12 +85,17 @@ final class QueueLocator {
 
     /** Returns the shards that may have the queue, including this one. */
     List<Integer> candidates(SimpleString name) {
-        var isPlaced = CompositeAddress.isFullyQualified(name)
+        return isPlaced(name) ? shardsOf(addressOf(name)) : client.visibleShards();
+    }
+
+    /** Returns whether only the shards of {@link #addressOf} can have the queue. A subscription may have moved to another topic. */
+    boolean isPlaced(SimpleString name) {
+        return CompositeAddress.isFullyQualified(name)
                 || context.server().locateQueue(name) != null
+                || name.equals(addresses.get(name))
                 || TenantResolver.isGeneratedName(name.toString())
                 || TenantResolver.isBrokerAddress(
                         name.toString(), context.server().getConfiguration());
-        return isPlaced ? shardsOf(addressOf(name)) : client.visibleShards();
     }
 
     /** Asks all candidates at once, and completes with the first queue that is found. */

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
+import org.apache.activemq.artemis.core.remoting.impl.invm.InVMConnection;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
@@ -116,6 +117,12 @@ public final class RemoteEngine implements EnginePart {
             return Optional.empty();
         }
         var key = new ClientKey(connection, CredentialSecurityManager.accountOf(user));
+        // An empty account has all permissions on the owner, so it must not come from a client.
+        if (key.account().isEmpty()
+                && context.server().getSecurityStore().isSecurityEnabled()
+                && !(connection.getTransportConnection() instanceof InVMConnection)) {
+            return Optional.empty();
+        }
         var known = clients.get(key);
         return Optional.of(known != null ? known : register(key));
     }

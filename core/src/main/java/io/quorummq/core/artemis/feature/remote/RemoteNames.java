@@ -74,8 +74,9 @@ public final class RemoteNames {
         var unanswered = new QueueLocator.Search(Optional.empty(), List.of(context.shard()));
         var search = client.isCore()
                 ? client.block(client.afterDetachments(() -> queues.search(name))
+                        .exceptionally(failure -> unanswered)
                         .completeOnTimeout(unanswered, PRODUCER_QUERY_MAX.toMillis(), TimeUnit.MILLISECONDS))
-                : client.await(() -> queues.searchOwners(name));
+                : client.await(() -> queues.isPlaced(name) ? queues.searchOwners(name) : queues.search(name));
         unconfirmed = search.silent().isEmpty() ? null : CompositeAddress.extractQueueName(name);
         if (search.queue().isEmpty() && client.isCore()) {
             return Optional.empty();

@@ -39,6 +39,11 @@ public final class DeliveryAttemptTracker {
         consumer.addAttachment(TRIED, ref.getMessageID());
     }
 
+    /** Returns whether {@link #chargeAttempt} was last called for this message. */
+    public static boolean isCharged(ServerConsumer consumer, MessageReference ref) {
+        return Long.valueOf(ref.getMessageID()).equals(consumer.getAttachment(TRIED));
+    }
+
     /**
      * Decrements the delivery count of a released message that was only prefetched. Must be called for each message in
      * delivery order.

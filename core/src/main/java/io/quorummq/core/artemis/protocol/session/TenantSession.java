@@ -74,6 +74,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final TemporaryQueueCreationPolicy creationRules;
     private final SessionUsage usage;
     private final ResourceManager resources;
+    private final RemoteEngine otherShards;
     private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
 
     /** The consumers that a protocol has created for its own purposes, without a permission check. */
@@ -136,6 +137,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 server, admission.security(), username, admission.security().tenantOf(username));
         this.shardRules = new SessionShardRules(server, names, connection, this::remote);
         this.resources = server.getResourceManager();
+        this.otherShards = admission.remote();
     }
 
     @Override
@@ -150,7 +152,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     /** Returns the access to the names of other shards, unless this session can use only its own shard. */
     public Optional<RemoteNames> remote() {
-        return admission.remote().namesOf(this);
+        return otherShards.namesOf(this);
     }
 
     /** Returns that access if another shard has a visible address, or names that it matches. */

@@ -4,7 +4,6 @@ package io.quorummq.node;
 import static io.quorummq.cli.ShardedCluster.OPERATOR;
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.ShardedCluster;
@@ -18,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class AutoSplitTest {
-    /** Without their consumer, the second half of the names would move. */
-    private static final List<String> CONSUMED = List.of("q36", "q49");
+    /** The split moves the second half of the names, although one login consumes queues of both halves. */
+    private static final List<String> CONSUMED = List.of("q10", "q49");
 
     @Test
     void aShardWithTooManyQueuesIsSplitAndAConsumerKeepsItsQueues(@TempDir Path directory) throws Exception {
@@ -46,7 +45,8 @@ final class AutoSplitTest {
                             .contains("\"finished\""));
 
             receive(cluster, CONSUMED);
-            assertThatThrownBy(() -> receive(cluster, List.of("q25"))).hasMessageContaining("shard 1");
+            assertThat(cluster.command("queue", "show", "q10")).containsPattern("(?m)^shard +0$");
+            assertThat(cluster.command("queue", "show", "q49")).containsPattern("(?m)^shard +1$");
             assertThat(cluster.metrics("n1")).contains("quorummq_auto_splits_total{cause=\"queue_count\"} 1.0");
 
             send(cluster, IntStream.range(10, 50).mapToObj(n -> "r" + n).toList());

@@ -61,7 +61,7 @@ final class RangeSplitTest {
             assertThat(cluster.command("queue", "show", "leases", "--tenant=acme"))
                     .doesNotContain("shard");
 
-            splitNeedsTransactionsToEndAndConsumersToBeConfirmed(cluster, acme);
+            splitWaitsForTransactionsButNotForConsumers(cluster, acme);
             partIsSplitAgain(cluster);
             assertThat(acme.call("GetQueueAttributes queueName=history").members())
                     .doesNotContainKey("shard");
@@ -106,15 +106,14 @@ final class RangeSplitTest {
         await().atMost(PATIENCE).until(() -> Files.notExists(copy));
     }
 
-    private static void splitNeedsTransactionsToEndAndConsumersToBeConfirmed(ShardedCluster cluster, SplitTenant acme)
+    private static void splitWaitsForTransactionsButNotForConsumers(ShardedCluster cluster, SplitTenant acme)
             throws Exception {
         var split = "shard split --tenant=acme --from=Delays --to=o";
         assertThat(failure(cluster, split)).contains("prepared XA transaction");
         acme.commitPrepared();
         cluster.command("credential", "set", "AKIDacme", "--near=large");
-        assertThat(failure(cluster, split)).contains("AKIDacme", "--yes");
 
-        assertThat(cluster.command((split + " --yes").split(" ", -1)))
+        assertThat(cluster.command(split.split(" ", -1)))
                 .contains("MB will be copied on n1", "Tenant acme (names from delays to o) is on shard 1");
 
         assertThat(queuesOn(cluster, 0).stream().filter(queue -> queue.startsWith("acme.")))

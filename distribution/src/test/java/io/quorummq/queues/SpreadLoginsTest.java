@@ -2,6 +2,7 @@
 package io.quorummq.queues;
 
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
+import static io.quorummq.queues.StompTestClient.ackHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,15 +15,17 @@ import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.openwire.ClassicClient;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
-import jakarta.jms.InvalidDestinationException;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -47,17 +50,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the logins and limits of a spread tenant. The default tenant's names with the prefix {@code orders} are on shard
- * 2, and the tenant {@code acme} is on shard 1.
+ * 2, and the tenant {@code acme} is on shard 1, except for its names with that prefix.
  */
 @Tag("slow")
 final class SpreadLoginsTest {
     private static final Credential NEAR = new Credential("near", "key");
     private static final Credential HOME = new Credential("home", "key");
-    private static final String HINT =
-            "is on shard 2, and this login is served by shard 0: use a credential with --near";
+    private static final Credential ACME = new Credential("acme", "key");
+    private static final Credential SENDER = new Credential("sender", "key");
+    private static final String ADMIN = "--role=quorummq-admin";
+    private static final String ROLES = """
+            <security-settings>
+              <security-setting match="#"><permission type="send" roles="sender"/></security-setting>
+            </security-settings>
+            $0""";
 
     private static final List<Connection> CONNECTED_BEFORE = new ArrayList<>();
-    private static final Map<String, List<JMSException>> FAILURES = new ConcurrentHashMap<>();
     private static final Set<String> RECEIVED = ConcurrentHashMap.newKeySet();
 
     private static ShardedCluster cluster;
@@ -65,44 +73,50 @@ final class SpreadLoginsTest {
     @BeforeAll
     static void split(@TempDir Path directory) throws Exception {
         cluster = new ShardedCluster(directory, 1, 2);
-        new BrokerXmlEditor(cluster.home("n1").directory())
-                .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;");
+        var brokerXml = new BrokerXmlEditor(cluster.home("n1").directory());
+        brokerXml.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;");
+        brokerXml.replace("<address-settings>", ROLES);
         cluster.start("n1");
         cluster.command("tenant", "create", "acme", "--shard=1");
-        cluster.command("credential", "add", "near", "--secret-key=key", "--near=orders");
-        cluster.command("credential", "add", "home", "--secret-key=key");
+        cluster.command("credential", "add", "near", "--secret-key=key", ADMIN, "--near=orders");
+        cluster.command("credential", "add", "home", "--secret-key=key", ADMIN);
+        cluster.command("credential", "add", "acme", "--secret-key=key", ADMIN, "--tenant=acme");
+        cluster.command("credential", "add", "sender", "--secret-key=key", "--role=sender");
         for (var client : List.of("core", "openwire")) {
             listen(client, NEAR, "orders-followed-" + client);
-            listen(client, HOME, "orders-lost-" + client);
+            listen(client, HOME, "orders-remote-" + client);
         }
         listen("core", HOME, "stays");
 
         assertThat(SpreadTenant.splitOff(cluster, "default", "orders")).isEqualTo(2);
+        assertThat(SpreadTenant.splitOff(cluster, "acme", "orders")).isEqualTo(3);
     }
 
     private static void listen(String client, Credential login, String queue) throws JMSException {
         var connection = connect(client, login);
         CONNECTED_BEFORE.add(connection);
-        var failures = new CopyOnWriteArrayList<JMSException>();
-        FAILURES.put(queue, failures);
-        connection.setExceptionListener(failures::add);
         var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
         session.createConsumer(session.createQueue(queue)).setMessageListener(message -> RECEIVED.add(queue));
     }
 
     private static Connection connect(String client, Credential login) throws JMSException {
-        var endpoint = "127.0.0.1:" + port();
-        ConnectionFactory factory = switch (client) {
-            case "core" ->
-                new ActiveMQConnectionFactory("tcp://" + endpoint + "?reconnectAttempts=-1&retryInterval=100");
-            case "openwire" ->
-                ClassicClient.at(
-                        "failover:(tcp://" + endpoint + ")?maxReconnectDelay=200&jms.watchTopicAdvisories=false");
-            default -> new JmsConnectionFactory("amqp://" + endpoint);
-        };
-        var connection = factory.createConnection(login.secretId(), login.secretKey());
+        var connection = factory(client, true).createConnection(login.secretId(), login.secretKey());
         connection.start();
         return connection;
+    }
+
+    private static ConnectionFactory factory(String client, boolean prefetches) {
+        var endpoint = "127.0.0.1:" + port();
+        return switch (client) {
+            case "core" ->
+                new ActiveMQConnectionFactory("tcp://" + endpoint + "?reconnectAttempts=-1&retryInterval=100"
+                        + (prefetches ? "" : "&consumerWindowSize=0"));
+            case "openwire" ->
+                ClassicClient.at(
+                        "failover:(tcp://" + endpoint + ")?maxReconnectDelay=200&jms.watchTopicAdvisories=false"
+                                + (prefetches ? "" : "&jms.prefetchPolicy.all=0"));
+            default -> new JmsConnectionFactory("amqp://" + endpoint + (prefetches ? "" : "?jms.prefetchPolicy.all=0"));
+        };
     }
 
     private static int port() {
@@ -121,56 +135,239 @@ final class SpreadLoginsTest {
     }
 
     @Test
-    void reconnectingConsumersFollowTheirLoginOrAreTold() {
-        var working = List.of("orders-followed-core", "orders-followed-openwire", "stays");
+    void reconnectingConsumersKeepTheirQueues() {
+        var queues = List.of(
+                "orders-followed-core",
+                "orders-followed-openwire",
+                "orders-remote-core",
+                "orders-remote-openwire",
+                "stays");
 
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            assertThat(FAILURES.get("orders-lost-core")).anyMatch(error -> "DISCONNECT".equals(error.getErrorCode()));
-            assertThat(FAILURES.get("orders-lost-openwire"))
-                    .anyMatch(error -> error.getMessage().contains(HINT));
-        });
-        working.forEach(queue -> cluster.command("send", queue, "text"));
+        queues.forEach(queue -> cluster.command("send", queue, "text"));
 
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(RECEIVED).containsExactlyInAnyOrderElementsOf(working));
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(RECEIVED).containsExactlyInAnyOrderElementsOf(queues));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"core", "amqp", "openwire"})
-    void onlyTheLoginNearAQueueConsumesItAndRepliesStayOnOneShard(String client) throws JMSException {
+    void replyReachesATemporaryQueueOrTopicOfAnotherShard(String client) throws JMSException {
         try (var home = connect(client, HOME);
                 var near = connect(client, NEAR)) {
-            var sending = home.createSession(false, Session.AUTO_ACKNOWLEDGE);
-            var receiving = near.createSession(false, Session.AUTO_ACKNOWLEDGE);
-            var queue = sending.createQueue("orders-" + client);
-            var consumer = receiving.createConsumer(queue);
-            var request = sending.createMessage();
-            request.setJMSReplyTo(sending.createTemporaryQueue());
+            var asking = home.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var replying = near.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var queue = asking.createQueue("orders-requests-" + client);
+            var requests = replying.createConsumer(queue);
+            for (var replyTo : List.<Destination>of(asking.createTemporaryQueue(), asking.createTemporaryTopic())) {
+                var replies = asking.createConsumer(replyTo);
+                var request = asking.createMessage();
+                request.setJMSReplyTo(replyTo);
 
-            sending.createProducer(queue).send(request);
-            var replyTo = consumer.receive(PATIENCE.toMillis()).getJMSReplyTo();
+                asking.createProducer(queue).send(request);
+                send(replying, requests.receive(PATIENCE.toMillis()).getJMSReplyTo(), "reply");
 
-            assertThatThrownBy(() -> receiving.createProducer(replyTo).send(receiving.createMessage()))
-                    .isInstanceOf(InvalidDestinationException.class)
-                    .hasMessageContaining("no such temporary queue on shard 2");
-            assertThatThrownBy(() -> sending.createConsumer(queue)).hasMessageContaining(HINT);
-            assertThatThrownBy(() -> sending.createConsumer(sending.createTopic("orders-news")))
-                    .hasMessageContaining(HINT);
+                assertThat(text(replies)).isEqualTo("reply");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp", "openwire"})
+    void tenantsTransactionSpansItsShards(String client) throws JMSException {
+        try (var connection = connect(client, ACME)) {
+            var session = connection.createSession(true, Session.SESSION_TRANSACTED);
+            var remote = session.createQueue("acme.orders-moved-" + client);
+            var local = session.createQueue("acme.moved-" + client);
+            send(session, remote, "order");
+            session.commit();
+            var orders = session.createConsumer(remote);
+
+            send(session, local, text(orders) + " rolled back");
+            session.rollback();
+            var again = orders.receive(PATIENCE.toMillis());
+            send(session, local, "committed");
+            session.commit();
+
+            assertThat(again.getIntProperty("JMSXDeliveryCount")).isEqualTo(2);
+            assertThat(text(session.createConsumer(local))).isEqualTo("committed");
+            awaitEmpty("orders-moved-" + client, "acme");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp", "openwire"})
+    void remoteQueueIsBrowsedAndSharedByConsumersWithoutPrefetch(String client) throws JMSException {
+        try (var connection = factory(client, false).createConnection(HOME.secretId(), HOME.secretKey())) {
+            connection.start();
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var queue = session.createQueue("orders-pulled-" + client);
+            var first = session.createConsumer(queue);
+            var second = session.createConsumer(queue);
+            assertThat(first.receiveNoWait()).isNull();
+            send(session, queue, "a", "b", "c");
+
+            var browsed = new ArrayList<String>();
+            try (var browser = session.createBrowser(queue)) {
+                for (var messages = browser.getEnumeration(); messages.hasMoreElements(); ) {
+                    browsed.add(((TextMessage) messages.nextElement()).getText());
+                }
+            }
+
+            assertThat(browsed).containsExactly("a", "b", "c");
+            assertThat(List.of(text(second), text(first), text(second))).isEqualTo(browsed);
+            assertThat(first.receive(50)).isNull();
+        }
+        awaitEmpty("orders-pulled-" + client, "default");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp", "openwire"})
+    void durableSubscriptionOfARemoteTopicKeepsMessagesUntilItIsDeleted(String client) throws JMSException {
+        try (var connection = factory(client, true).createConnection(ACME.secretId(), ACME.secretKey())) {
+            connection.setClientID(client);
+            connection.start();
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var topic = session.createTopic("acme.orders-news-" + client);
+            var live = session.createConsumer(topic);
+            session.createDurableSubscriber(topic, "all").close();
+
+            send(session, topic, "kept");
+            try (var durable = session.createDurableSubscriber(topic, "all")) {
+                assertThat(List.of(text(live), text(durable))).containsOnly("kept");
+            }
+            send(session, topic, "deleted");
+            assertThat(text(live)).isEqualTo("deleted");
+            session.unsubscribe("all");
+
+            var renewed = session.createDurableSubscriber(topic, "all");
+            send(session, topic, "new");
+            assertThat(text(renewed)).isEqualTo("new");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp", "openwire"})
+    void remoteQueueNeedsThePermissionToConsume(String client) throws JMSException {
+        cluster.command("queue", "create", "orders-denied-" + client);
+        try (var connection = connect(client, SENDER)) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+
+            assertThatThrownBy(() -> session.createConsumer(session.createQueue("orders-denied-" + client)))
+                    .isInstanceOf(JMSSecurityException.class);
+        }
+    }
+
+    private static void send(Session session, Destination destination, String... texts) throws JMSException {
+        try (var producer = session.createProducer(destination)) {
+            for (var text : texts) {
+                producer.send(session.createTextMessage(text));
+            }
+        }
+    }
+
+    private static String text(MessageConsumer consumer) throws JMSException {
+        return ((TextMessage) consumer.receive(PATIENCE.toMillis())).getText();
+    }
+
+    private static void awaitEmpty(String queue, String tenant) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.command("queue", "show", queue, "--tenant=" + tenant, "--json")
+                                .replaceAll("\\s", ""))
+                        .contains("\"activeMsgNum\":0", "\"inactiveMsgNum\":0"));
+    }
+
+    @Test
+    void stompClientSettlesTheMessagesOfARemoteQueue() throws Exception {
+        try (var stomp = stomp(ACME, "")) {
+            stomp.send("destination:/queue/acme.orders-stomp", "a", "b");
+            stomp.confirm(
+                    "SUBSCRIBE id:1 destination:/queue/acme.orders-stomp ack:client-individual consumer-window-size:0");
+
+            stomp.confirm("NACK" + ackHeaders(stomp.receive()));
+            var afterNack = stomp.receive();
+            stomp.confirm("BEGIN transaction:aborted");
+            stomp.confirm("ACK transaction:aborted" + ackHeaders(afterNack));
+            var next = stomp.receive();
+            stomp.confirm("ABORT transaction:aborted");
+            stomp.confirm("ACK" + ackHeaders(next));
+            var afterAbort = stomp.receive();
+            stomp.confirm("BEGIN transaction:committed");
+            stomp.confirm("ACK transaction:committed" + ackHeaders(afterAbort));
+            stomp.send("destination:/queue/acme.stomp transaction:committed", "moved");
+            stomp.confirm("COMMIT transaction:committed");
+
+            assertThat(List.of(afterNack.getBody(), next.getBody(), afterAbort.getBody()))
+                    .containsExactly("a", "b", "a");
+            assertThat(afterAbort.getHeaders()).containsEntry("redelivered", "true");
+            stomp.confirm("SUBSCRIBE id:2 destination:/queue/acme.stomp");
+            assertThat(stomp.bodies(1)).containsExactly("moved");
+        }
+        awaitEmpty("orders-stomp", "acme");
+    }
+
+    @Test
+    void stompClientSubscribesToARemoteTopic() throws Exception {
+        var durable = " id:1 destination:/topic/orders-stomp-news durable-subscription-name:all";
+        try (var live = stomp(HOME, "")) {
+            live.confirm("SUBSCRIBE id:1 destination:/topic/orders-stomp-news");
+            try (var first = stomp(HOME, "client-id:stomp")) {
+                first.confirm("SUBSCRIBE" + durable);
+                first.confirm("DISCONNECT");
+            }
+            live.send("destination:/topic/orders-stomp-news", "kept");
+
+            try (var second = stomp(HOME, "client-id:stomp")) {
+                second.confirm("SUBSCRIBE ack:client" + durable);
+                assertThat(second.bodies(1)).containsExactly("kept");
+                second.confirm("UNSUBSCRIBE" + durable);
+                second.confirm("SUBSCRIBE" + durable);
+                live.send("destination:/topic/orders-stomp-news", "new");
+
+                assertThat(second.bodies(1)).containsExactly("new");
+            }
+            assertThat(live.bodies(2)).containsExactly("kept", "new");
         }
     }
 
     @Test
-    void stompAndMqttClientsAreServedNearTheirName() throws Exception {
-        try (var home = new StompTestClient(port());
-                var near = new StompTestClient(port())) {
-            home.connect(HOME, "1.2", "");
-            near.connect(NEAR, "1.2", "");
+    void stompClientRepliesToATemporaryQueueOfAnotherShard() throws Exception {
+        try (var near = connect("core", NEAR);
+                var stomp = stomp(HOME, "")) {
+            var session = near.createSession();
+            var replyTo = session.createTemporaryQueue();
+            var request = session.createTextMessage("request");
+            request.setJMSReplyTo(replyTo);
+            session.createProducer(session.createQueue("orders-stomp-requests")).send(request);
 
-            near.confirm("SUBSCRIBE id:1 destination:orders-stomp");
-            var error = home.request("SUBSCRIBE id:1 destination:orders-stomp", "");
+            stomp.confirm("SUBSCRIBE id:1 destination:/queue/orders-stomp-requests");
+            stomp.send("destination:" + stomp.receive().getHeaders().get("reply-to"), "reply");
 
-            assertThat(error.getAction()).isEqualTo("ERROR");
-            assertThat(error.getHeaders().get("message")).contains("--near orders-stomp");
+            assertThat(text(session.createConsumer(replyTo))).isEqualTo("reply");
         }
+        awaitEmpty("orders-stomp-requests", "default");
+    }
+
+    @Test
+    void stompClientNeedsThePermissionToConsumeARemoteQueue() throws Exception {
+        var errors = new ArrayList<String>();
+        for (var queue : List.of("denied-stomp", "orders-denied-stomp")) {
+            cluster.command("queue", "create", queue);
+            try (var stomp = stomp(SENDER, "")) {
+                errors.add(stomp.request("SUBSCRIBE id:1 destination:/queue/" + queue, "")
+                        .toString());
+            }
+        }
+
+        assertThat(errors.get(1)).startsWith("ERROR").isEqualTo(errors.get(0));
+    }
+
+    private static StompTestClient stomp(Credential login, String headers) throws Exception {
+        var client = new StompTestClient(port());
+        assertThat(client.connect(login, "1.2", headers).getAction()).isEqualTo("CONNECTED");
+        return client;
+    }
+
+    @Test
+    void mqttClientsAreServedNearTheirName() throws Exception {
         subscribeOverMqtt("tcp", NEAR);
         subscribeOverMqtt("ws", NEAR);
         assertThatThrownBy(() -> subscribeOverMqtt("tcp", HOME))
@@ -197,7 +394,7 @@ final class SpreadLoginsTest {
     @Test
     void operatorMovesToTheShardOfAnotherTenantAndBack(@TempDir Path directory) throws Exception {
         var operator = new Credential("ops", "key");
-        cluster.command("credential", "add", "ops", "--secret-key=key");
+        cluster.command("credential", "add", "ops", "--secret-key=key", ADMIN);
         var failures = new CopyOnWriteArrayList<JMSException>();
         try (var before = connect("amqp", operator)) {
             before.setExceptionListener(failures::add);
@@ -217,11 +414,12 @@ final class SpreadLoginsTest {
         var definitions =
                 Files.writeString(directory.resolve("definitions.json"), cluster.command("definitions", "export"));
         cluster.command("credential", "set", "ops", "--near=");
-        assertThat(cluster.command("credential", "list").lines()).contains("ops", "near near=orders");
+        assertThat(cluster.command("credential", "list").lines())
+                .contains("ops roles=quorummq-admin", "near roles=quorummq-admin near=orders");
 
         assertThat(cluster.command("definitions", "import", definitions.toString()))
                 .contains("set user ops near=acme.jobs");
-        assertThat(cluster.command("credential", "list").lines()).contains("ops near=acme.jobs");
+        assertThat(cluster.command("credential", "list").lines()).contains("ops roles=quorummq-admin near=acme.jobs");
     }
 
     @Test

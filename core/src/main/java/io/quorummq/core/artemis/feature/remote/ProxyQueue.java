@@ -7,6 +7,7 @@ import java.util.List;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
@@ -44,7 +45,7 @@ final class ProxyQueue extends QueueImpl {
                 server.getScheduledPool(),
                 null,
                 server.getStorageManager(),
-                smallBuffers(),
+                settings(),
                 server.getExecutorFactory().getExecutor(),
                 server,
                 null);
@@ -53,10 +54,13 @@ final class ProxyQueue extends QueueImpl {
         this.feed = new ProxyFeed(client, request, this);
     }
 
-    /** The superclass would allocate a buffer of 32 KB that is never used. */
-    private static HierarchicalRepository<AddressSettings> smallBuffers() {
+    /** The superclass would allocate a buffer of 32 KB that is never used, and warn that these addresses are not configured. */
+    private static HierarchicalRepository<AddressSettings> settings() {
         var settings = new HierarchicalObjectRepository<AddressSettings>();
-        settings.setDefault(new AddressSettings().setInitialQueueBufferSize(2));
+        settings.setDefault(new AddressSettings()
+                .setInitialQueueBufferSize(2)
+                .setDeadLetterAddress(SimpleString.of(""))
+                .setExpiryAddress(SimpleString.of("")));
         return settings;
     }
 

@@ -94,8 +94,16 @@ final class ForwardingShards implements AutoCloseable {
                                 lost -> CompletableFuture.failedFuture(new IOException("the response was lost")));
             }
         };
-        source.engine().outboxes().connect(transport);
-        owner.engine().outboxes().connect(transport);
+        for (var shard : List.of(source, owner)) {
+            shard.engine().outboxes().connect(transport);
+            shard.engine()
+                    .remote()
+                    .connect((to, request) -> (to == 1 ? owner : source)
+                            .running()
+                            .remote()
+                            .receive(request)
+                            .orTimeout(5, TimeUnit.SECONDS));
+        }
     }
 
     /** Waits until both engines have forwarded everything. */

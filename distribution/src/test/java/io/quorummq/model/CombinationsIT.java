@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class CombinationsIT {
     private static final Logger LOG = LoggerFactory.getLogger(CombinationsIT.class);
     private static final String PROPERTY = "quorummq.test.model.";
+    static final String RELEASE_PROPERTY = PROPERTY + "release";
 
     private final AtomicInteger clusters = new AtomicInteger();
 
@@ -44,7 +45,7 @@ final class CombinationsIT {
     @Test
     @Timeout(value = 7, unit = TimeUnit.DAYS)
     void consumersGetWhatTheManualPromises() throws Exception {
-        var release = System.getProperty(PROPERTY + "release");
+        var release = System.getProperty(RELEASE_PROPERTY);
         installation = release == null
                 ? TestCluster.in(directory, "").settings().installation()
                 : OldRelease.assemble(ReleaseFixtures.valueOf(release), directory.resolve("release"));

@@ -129,7 +129,8 @@ final class Expectation {
                         Stream.of(cluster.shardOfProducer(scenario.zones().charAt(0)))),
                 scenario.zones().chars().skip(1).mapToObj(zone -> cluster.shardOf((char) zone)));
         return (scenario.has(SIZE_LIMIT) && Size.mayExceedQueueLimit(message.bytes(), scenario.sender()))
-                || (Size.mayExceedForwardingLimit(message) && shards.distinct().count() > 1);
+                || (Size.mayExceedForwardingLimit(scenario, message.bytes())
+                        && shards.distinct().count() > 1);
     }
 
     private boolean isSentThroughOutbox() {

@@ -160,7 +160,7 @@ final class ModelCluster implements AutoCloseable {
     /** Moves each producer's login to the next zone, unless it has a prepared transaction. */
     void moveProducers(boolean mayBeRejected) {
         for (var zone : ZONES.toCharArray()) {
-            var next = ZONES.charAt((ZONES.indexOf(producerZones.get(zone)) + 1) % ZONES.length());
+            var next = zoneAfter(producerZones.get(zone), 1);
             var result = command("credential", "set", producer(zone).secretId(), "--near=" + next);
             if (result.exitCode() == 0) {
                 producerZones.put(zone, next);
@@ -170,6 +170,10 @@ final class ModelCluster implements AutoCloseable {
                         .isTrue();
             }
         }
+    }
+
+    static char zoneAfter(char zone, int steps) {
+        return ZONES.charAt((ZONES.indexOf(zone) + steps) % ZONES.length());
     }
 
     private static void copyFiles(Path from, Path to) throws IOException {
@@ -209,6 +213,11 @@ final class ModelCluster implements AutoCloseable {
 
     boolean isSpread() {
         return isSpread;
+    }
+
+    /** Returns false for the earlier releases, in which a login consumes only on its own shard. */
+    boolean hasRemoteConsumers() {
+        return System.getProperty(CombinationsIT.RELEASE_PROPERTY) == null;
     }
 
     /** Returns the text that precedes a name in its address. */

@@ -33,12 +33,16 @@ enum Size {
         return compareTo(JOURNAL_FILE) >= 0;
     }
 
-    /** Returns whether a message may be too large for an outbox. Three protocols store text with two bytes per character. */
-    static boolean mayExceedForwardingLimit(Outgoing message) {
-        var isDoubled = !message.isBinary()
-                && Set.of(Protocol.CORE, Protocol.OPENWIRE, Protocol.STOMP)
-                        .contains(message.scenario().sender());
-        return message.bytes() * (isDoubled ? 2 : 1) > FORWARDING_LIMIT.bytes - 8192;
+    /** Returns whether a message of the scenario may be too large to pass between shards. */
+    static boolean mayExceedForwardingLimit(Scenario scenario) {
+        return mayExceedForwardingLimit(scenario, scenario.size().bytes + scenario.size().deviation);
+    }
+
+    /** Returns whether a body may be too large to pass between shards. Three protocols store text with two bytes per character. */
+    static boolean mayExceedForwardingLimit(Scenario scenario, int bodyBytes) {
+        var isDoubled = !scenario.has(Scenario.Flag.BINARY)
+                && Set.of(Protocol.CORE, Protocol.OPENWIRE, Protocol.STOMP).contains(scenario.sender());
+        return bodyBytes * (isDoubled ? 2 : 1) > FORWARDING_LIMIT.bytes - 8192;
     }
 
     /** Returns whether the body and its fields may be too large for the default {@code maxMsgSize}. */

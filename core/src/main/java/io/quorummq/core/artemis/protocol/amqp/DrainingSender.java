@@ -128,6 +128,9 @@ final class DrainingSender extends ProtonServerSenderContext {
             isDraining = true;
             fruitlessRounds = 0;
             deliver();
+        } else if (drain) {
+            // The client has used up the credit of its last drain, and the round in progress knows nothing of this one.
+            isMoreLikely = true;
         }
     }
 

@@ -64,23 +64,7 @@ public record OutboxCommandHandler(Shards shards, ReplicatedLayout layout, Featu
     }
 
     private <R> CompletableFuture<R> relay(int number, Call<R> call) throws PeerRejectedException {
-        if (!level.allows(FeatureLevel.OUTBOX_CONTROL)) {
-            throw new PeerRejectedException("this command requires support on every node of the cluster: upgrade all"
-                    + " nodes to this version first; 'quorummq cluster status' lists the older nodes");
-        }
-
-        var count = layout.current().shardCount();
-        if (number < 0 || number >= count) {
-            throw new PeerRejectedException("there is no shard " + number + "; allowed: 0 to " + (count - 1));
-        }
-        // The request must not wait for a leader, and discard other messages when the operator has given up.
-        if (shards.find(number)
-                .filter(shard ->
-                        shard.serving().isPresent() || shard.otherLeader().isPresent())
-                .isEmpty()) {
-            throw new PeerRejectedException("shard " + number + " has no leader");
-        }
-        return shards.execute(number, call);
+        return new LeaderRelay(shards, layout, level).send(FeatureLevel.OUTBOX_CONTROL, number, call);
     }
 
     private static OutboxContents listMessages(ListRequest request, CommandContext context) {

@@ -16,6 +16,8 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
@@ -143,6 +145,49 @@ final class SpreadChangesTest {
 
         run("credential set AKIDapp --near=m");
         assertThat(take("m-xa")).isEqualTo("prepared");
+    }
+
+    @Test
+    void operatorSeesAndResolvesBranchesThatAreInDoubt() throws Exception {
+        send(OPERATOR, "m-doubt", "deleted", "first of two", "second of two");
+        try (var connection = SplitTenant.xa(cluster, OPERATOR)) {
+            var session = connection.createXASession();
+            var resource = session.getXAResource();
+            var consumer = session.createConsumer(session.createQueue("m-doubt"));
+            for (var count = 1; count <= 2; count++) {
+                var xid = SplitTenant.xid("of " + count);
+                resource.start(xid, XAResource.TMNOFLAGS);
+                for (var i = 0; i < count; i++) {
+                    assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();
+                }
+                resource.end(xid, XAResource.TMSUCCESS);
+                resource.prepare(xid);
+            }
+            consumer.close();
+            var ofOne = "shard resolve " + awaitBranch("1 message") + " --on=1";
+            var ofTwo = "shard resolve " + awaitBranch("2 messages") + " --on=1";
+            assertThat(cluster.metrics("n1")).contains("quorummq_remote_branches_in_doubt 2.0");
+            assertThat(failure(ofOne + " --yes")).contains("--commit and --rollback");
+            assertThat(failure(ofOne + " --commit")).contains("lost", "--yes");
+
+            assertThat(run(ofOne + " --commit --yes")).contains("Committed branch");
+            assertThat(run(ofTwo + " --rollback --yes")).contains("Rolled back branch");
+
+            assertThat(failure(ofOne + " --rollback --yes")).contains("is not in doubt on shard 1");
+            assertThat(run("cluster status")).doesNotContain("in doubt");
+            resource.rollback(SplitTenant.xid("of 1"));
+            resource.commit(SplitTenant.xid("of 2"), false);
+        }
+
+        assertThat(List.of(take("m-doubt"), take("m-doubt"))).containsExactly("first of two", "second of two");
+    }
+
+    private static String awaitBranch(String blocked) {
+        var warning = Pattern.compile("warning: n1: transaction branch (\\S+) on shard 1 .* blocks " + blocked + ";");
+        return await().atMost(PATIENCE)
+                .until(() -> warning.matcher(run("cluster status")).results().findFirst(), Optional::isPresent)
+                .orElseThrow()
+                .group(1);
     }
 
     @Test

@@ -254,6 +254,7 @@ final class ActionMatrix {
             Map.entry("shard add", "changes the node of the table for good"),
             Map.entry("shard outbox", "needs a second shard"),
             Map.entry("shard discard", "needs a second shard"),
+            Map.entry("shard resolve", "needs a second shard"),
             Map.entry("cluster renew-certificates", "needs certificates"),
             Map.entry("run", "starts the node of the table"),
             Map.entry("create", "makes the home of a node"),

@@ -26,6 +26,7 @@ import io.quorummq.control.metadata.ClusterCredentials;
 import io.quorummq.control.metadata.FeatureLevelMonitor;
 import io.quorummq.control.outbox.OutboxCommandHandler;
 import io.quorummq.control.outbox.PeerShardTransport;
+import io.quorummq.control.outbox.RemoteConsumerService;
 import io.quorummq.control.placement.MoveExecutor;
 import io.quorummq.control.placement.NewShardCheck;
 import io.quorummq.control.placement.NodeChanges;
@@ -216,7 +217,8 @@ final class NodeAssembly {
                 tenants,
                 new UsageExchange(shards, layout),
                 shared.transport(),
-                new OutboxCommandHandler(shards, layout, level));
+                new OutboxCommandHandler(shards, layout, level),
+                new RemoteConsumerService(self, shards, layout, level));
     }
 
     private List<NodeService> monitoring() {

@@ -8,6 +8,7 @@ import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.TextTable;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests.ResolveRequest;
 import io.quorummq.control.protocol.AdminRequests.SplitRequest;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterClient;
@@ -59,7 +60,7 @@ public final class ShardCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "missing subcommand: list, add, split, outboxes, outbox or discard");
+                spec.commandLine(), "missing subcommand: list, add, split, outboxes, outbox, discard or resolve");
     }
 
     @Command(
@@ -167,6 +168,20 @@ public final class ShardCommand implements Runnable {
     }
 
     @Command(
+            name = "resolve",
+            mixinStandardHelpOptions = true,
+            description =
+                    "End a transaction branch that is in doubt, without knowing the transaction's outcome. This can lose or repeat messages. A branch ends by itself when the shard and the transaction manager that it waits for are back.")
+    void resolve(@Mixin HomeOption home, @Mixin BranchOptions branch) {
+        var request = branch.confirmedRequest(spec.commandLine(), prompt);
+        try (var session = connector.open(home.home())) {
+            session.client().call(Call.of(AdminCommands.SHARD_RESOLVE, request));
+        }
+        var done = request.outcome() == ResolveRequest.Outcome.COMMIT ? "Committed" : "Rolled back";
+        spec.commandLine().getOut().println(done + " branch " + request.branch() + " on shard " + request.shard());
+    }
+
+    @Command(
             name = "add",
             mixinStandardHelpOptions = true,
             description = "Add an empty shard for new tenants. All nodes must be running. A shard cannot be removed.")
@@ -207,7 +222,7 @@ public final class ShardCommand implements Runnable {
             @Option(
                             names = "--yes",
                             description =
-                                    "Split even if that separates consumers from their queues, or logins from their MQTT sessions")
+                                    "Split even if that separates MQTT clients from their topics or sessions, or an operator from the queues of another tenant. Below feature level 5, this applies to all consumers")
                     boolean isConfirmed,
             @Option(names = "--dry-run", description = "Check that the split is possible, and change nothing")
                     boolean isDryRun)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Connects the outboxes of spread tenants to the other shards, and lets operators and backups reach them. */
+/** Connects the shards of spread tenants to each other, and lets operators reach their outboxes and transaction branches. */
 @NullMarked
 package io.quorummq.control.outbox;
 

@@ -17,6 +17,7 @@ import io.quorummq.control.protocol.AdminRequests.NodeRequest;
 import io.quorummq.control.protocol.AdminRequests.OutboxRequest;
 import io.quorummq.control.protocol.AdminRequests.RenewalRequest;
 import io.quorummq.control.protocol.AdminRequests.ReplaceNodeRequest;
+import io.quorummq.control.protocol.AdminRequests.ResolveRequest;
 import io.quorummq.control.protocol.AdminRequests.RevisionRequest;
 import io.quorummq.control.protocol.AdminRequests.SetCredentialRequest;
 import io.quorummq.control.protocol.AdminRequests.ShardTransferRequest;
@@ -104,6 +105,9 @@ public final class AdminCommands {
 
     public static final CommandType<DiscardRequest, OutboxDiscardResponse> SHARD_DISCARD = CommandType.audited(
             "shard-discard", Target.NODE, DiscardRequest.class, OutboxDiscardResponse.class, Duration.ofSeconds(30));
+
+    public static final CommandType<ResolveRequest, Empty> SHARD_RESOLVE = CommandType.audited(
+            "shard-resolve", Target.NODE, ResolveRequest.class, Empty.class, Duration.ofSeconds(30));
 
     public static final CommandType<Empty, PlacementStatus> PLAN = CommandType.reading(
             "plan", Target.METADATA_LEADER, Empty.class, PlacementStatus.class, Duration.ofSeconds(15));

@@ -32,7 +32,7 @@ public final class AdminRequests {
      * Names what a split moves.
      *
      * @param range the stored form of a range of names, or null for the whole tenant
-     * @param isConfirmed whether the split may separate consumers from their queues
+     * @param isConfirmed whether the split may separate logins from their subscriptions, queues or MQTT sessions
      */
     public record SplitRequest(String tenant, @Nullable String range, boolean isConfirmed, boolean isDryRun) {}
 
@@ -44,6 +44,15 @@ public final class AdminRequests {
 
     /** Names an outbox, and the largest number of its first messages to discard. */
     public record DiscardRequest(int shard, String name, long count) {}
+
+    /** Names a transaction branch that is in doubt on a shard, and how it is to end. */
+    public record ResolveRequest(int shard, String branch, Outcome outcome) {
+        /** The ways in which a branch can end. */
+        public enum Outcome {
+            COMMIT,
+            ROLLBACK
+        }
+    }
 
     /** Gives the number of replicas of each data shard, or {@value #ALL}. */
     public record CopiesRequest(String count) {

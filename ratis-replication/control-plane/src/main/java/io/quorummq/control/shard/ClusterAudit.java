@@ -12,8 +12,19 @@ import java.util.stream.Collectors;
 final class ClusterAudit {
 
     /** The arguments that are logged. Others may be long or secret. */
-    private static final List<String> ARGUMENTS =
-            List.of("node", "address", "shard", "tenant", "range", "count", "name", "seconds", "directory", "cancel");
+    private static final List<String> ARGUMENTS = List.of(
+            "node",
+            "address",
+            "shard",
+            "tenant",
+            "range",
+            "count",
+            "name",
+            "seconds",
+            "directory",
+            "cancel",
+            "branch",
+            "outcome");
 
     private ClusterAudit() {}
 

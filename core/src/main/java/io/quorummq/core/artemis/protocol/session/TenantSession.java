@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.remote.ConsumerRequest;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
@@ -14,9 +12,7 @@ import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
-import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
-import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -71,7 +67,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final ClientAdmission admission;
     private final SessionNameResolver names;
     private final SessionShardRules shardRules;
-    private final TemporaryQueueCreationPolicy creationRules;
+    private final SessionQueueRules queueRules;
+    private final SessionSendRules sendRules;
     private final SessionUsage usage;
     private final ResourceManager resources;
     private final RemoteEngine otherShards;
@@ -130,12 +127,14 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 securityDomain,
                 isLegacyProducer);
         this.admission = admission;
-        this.creationRules = new TemporaryQueueCreationPolicy(server, admission.security(), this);
+
         this.usage = usage;
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNameResolver(
                 server, admission.security(), username, admission.security().tenantOf(username));
         this.shardRules = new SessionShardRules(server, names, connection, this::remote);
+        this.queueRules = new SessionQueueRules(server, this, admission, names, shardRules, usage);
+        this.sendRules = new SessionSendRules(server, this, admission, names, shardRules, queueRules, usage);
         this.resources = server.getResourceManager();
         this.otherShards = admission.remote();
     }
@@ -160,7 +159,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         return remote().filter(others -> others.isRemote(removePrefix(address)) && isVisible(address));
     }
 
-    private Optional<RemoteNames> remoteQueue(SimpleString name) {
+    Optional<RemoteNames> remoteQueue(SimpleString name) {
         return remote().filter(others -> others.mayBeRemote(removePrefix(name)));
     }
 
@@ -168,18 +167,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         return names.isVisible(removePrefix(address));
     }
 
-    private void checkName(@Nullable SimpleString name) throws LimitExceededException {
-        try {
-            admission.limits().texts().checkName(name == null ? null : removePrefix(name), remotingConnection);
-        } catch (LimitExceededException tooLong) {
-            throw usage.connection().reportToClient(tooLong);
-        }
-    }
-
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
         var own = names.queue(removePrefix(name));
-        checkName(own);
+        queueRules.checkName(own);
         closedConsumers.queried(own);
         if (names.isQueueVisible(own)) {
             var local = super.executeQueueQuery(own);
@@ -203,7 +194,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public AddressQueryResult executeAddressQuery(SimpleString name) throws Exception {
-        checkName(name);
+        queueRules.checkName(name);
         var remote = remoteAt(name);
         if (remote.isPresent()) {
             return remote.get().queryAddress(removePrefix(name));
@@ -215,7 +206,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public BindingQueryResult executeBindingQuery(SimpleString address) throws Exception {
-        checkName(address);
+        queueRules.checkName(address);
         // The client itself would create a missing temporary queue, or report it without the reason.
         if (usage.isCore() && shardRules.isRemoteTemporary(removePrefix(address))) {
             return RemoteQueries.bindings(removePrefix(address));
@@ -243,7 +234,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public AutoCreateResult checkAutoCreate(QueueConfiguration queue) throws Exception {
-        checkName(queue.getAddress());
+        queueRules.checkName(queue.getAddress());
         var bare = removePrefix(queue.getAddress());
         if (shardRules.isRemoteTemporary(bare, queue.isTemporary())
                 || (!queue.isTemporary()
@@ -255,7 +246,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (isVisible(queue.getAddress())
                 || (queue.isTemporary()
                         && TenantResolver.isGeneratedName(queue.getAddress().toString()))) {
-            return super.checkAutoCreate(withTenantPrefix(queue));
+            return super.checkAutoCreate(queueRules.withTenantPrefix(queue));
         }
         if (getRemotingConnection() instanceof ActiveMQProtonRemotingConnection) {
             return AutoCreateResult.NOT_FOUND;
@@ -264,25 +255,19 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         throw names.notFoundError(queue.getAddress());
     }
 
-    private QueueConfiguration withTenantPrefix(QueueConfiguration queue) {
-        return names.tenant().isDefault()
-                ? queue
-                : queue.setAddress(queue.getAddress()).setName(names.queue(removePrefix(queue.getName())));
-    }
-
     @Override
     public AddressInfo createAddress(AddressInfo address, boolean autoCreated) throws Exception {
         var bare = removePrefix(address.getName());
         var remote = remoteAt(bare);
         if (remote.isPresent()) {
-            checkName(bare);
+            queueRules.checkName(bare);
             remote.get().createAddress(getAddressAndRoutingType(address), autoCreated);
             return address;
         }
         var isClaimed = admission.tenants().claim(bare, names.tenant());
-        return createChecked(bare, () -> {
+        return queueRules.createChecked(bare, () -> {
             if (!isClaimed && !address.isTemporary()) {
-                creationRules.checkPermanentAddress(bare);
+                queueRules.temporaryQueues().checkPermanentAddress(bare);
             }
             admission.limits().queues().requireCapacityForAddress(bare, remotingConnection.getRemoteAddress());
             if ((isClaimed || address.isTemporary()) && server.getAddressInfo(bare) == null) {
@@ -305,7 +290,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 && names.isVisible(address)) {
             var owner = remoteAt(address);
             if (owner.isPresent()) {
-                owner.get().tryAutoCreate(forOwner(queue));
+                owner.get().tryAutoCreate(queueRules.forOwner(queue));
             }
             // A JMS client goes on after this error. If the queue is still missing, its first message or consumer
             // creates it.
@@ -313,84 +298,26 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         }
         var remote = remoteAt(address);
         if (remote.isPresent()) {
-            return remote.get().createQueue(forOwner(queue), false);
+            return remote.get().createQueue(queueRules.forOwner(queue), false);
         }
         if (queue.isTemporary()) {
             admission.tenants().claim(address, names.tenant());
         }
-        return createChecked(address, () -> super.createQueue(admitQueue(queue, queue.isTemporary())));
+        return queueRules.createChecked(
+                address, () -> super.createQueue(queueRules.admitQueue(queue, queue.isTemporary())));
     }
 
     @Override
     public void createSharedQueue(QueueConfiguration queue) throws Exception {
         var remote = remoteAt(queue.getAddress());
         if (remote.isPresent()) {
-            remote.get().createQueue(forOwner(queue), true);
+            remote.get().createQueue(queueRules.forOwner(queue), true);
             return;
         }
-        createChecked(removePrefix(queue.getAddress()), () -> {
-            super.createSharedQueue(admitQueue(queue, false));
+        queueRules.createChecked(removePrefix(queue.getAddress()), () -> {
+            super.createSharedQueue(queueRules.admitQueue(queue, false));
             return queue;
         });
-    }
-
-    /** Returns a copy without the protocol's prefix, which the owner does not know. */
-    private QueueConfiguration forOwner(QueueConfiguration queue) throws ActiveMQException {
-        var name = names.queue(removePrefix(queue.getName()));
-        checkName(queue.getAddress());
-        checkName(name);
-        admission.limits().texts().checkFilter(name, queue.getFilterString(), remotingConnection);
-        if (server.locateQueue(name) != null && remoteQueue(name).isEmpty()) {
-            throw ActiveMQMessageBundle.BUNDLE.queueAlreadyExists(
-                    name, server.locateQueue(name).getAddress());
-        }
-        return QueueConfiguration.of(queue)
-                .setRoutingType(getRoutingTypeFromPrefix(queue.getAddress(), queue.getRoutingType()))
-                .setAddress(removePrefix(queue.getAddress()))
-                .setName(name);
-    }
-
-    private QueueConfiguration admitQueue(QueueConfiguration queue, boolean endsWithConnection)
-            throws ActiveMQException {
-        var name = removePrefix(withTenantPrefix(queue).getName());
-        var address = removePrefix(queue.getAddress());
-
-        admission.limits().texts().checkName(name, remotingConnection);
-        admission.limits().texts().checkFilter(name, queue.getFilterString(), remotingConnection);
-        var isNested = admission.security().owners().isMultiTenant() && CompositeAddress.isFullyQualified(name);
-        // The next leader would not know which tenant owns an address with a random name.
-        if (isNested
-                || !names.isQueueVisible(name)
-                || (!names.tenant().isDefault()
-                        && queue.isDurable()
-                        && TenantResolver.isGeneratedName(address.toString()))) {
-            throw names.notFoundError(name);
-        }
-        var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
-        creationRules.checkQueue(bare, endsWithConnection);
-        admission.limits().queues().requireCapacity(bare, remotingConnection.getRemoteAddress());
-        admission.tenants().requireCapacity(bare);
-        if ((queue.isTemporary() || !queue.isDurable()) && server.locateQueue(name) == null) {
-            usage.connection().addQueue(name);
-        }
-        return queue;
-    }
-
-    private <T> T createChecked(SimpleString address, Callable<T> make) throws Exception {
-        try {
-            admission.limits().texts().checkName(address, remotingConnection);
-            if (!names.isVisible(address)) {
-                throw names.notFoundError(address);
-            }
-            shardRules.requireLocal(address);
-            return make.call();
-        } catch (CmqException tooMany) {
-            throw usage.connection().reportToClient(LimitExceededException.of(tooMany));
-        } catch (LimitExceededException tooMany) {
-            throw usage.connection().reportToClient(tooMany);
-        } finally {
-            admission.tenants().release(address);
-        }
     }
 
     @Override
@@ -400,7 +327,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (remotingConnection instanceof MQTTConnection && admission.mqtt().isSharedSubscription(name)) {
             return;
         }
-        var own = requireVisibleQueue(usage.isOpenWire() ? names.withoutClientIdPrefix(name) : name);
+        var own = queueRules.requireVisibleQueue(usage.isOpenWire() ? names.withoutClientIdPrefix(name) : name);
         var remote = remoteQueue(own);
         if (remote.isEmpty() && server.locateQueue(removePrefix(own)) == null) {
             shardRules.requireLocal(removePrefix(own));
@@ -436,7 +363,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean enforceSecurity)
             throws Exception {
         admission.limits().texts().checkSelector(filter, remotingConnection);
-        var name = requireVisibleQueue(queue);
+        var name = queueRules.requireVisibleQueue(queue);
         var isRestored = restoredConsumers.remove(id);
         var isLocal = server.locateQueue(CompositeAddress.extractQueueName(removePrefix(name))) != null;
         var remote = isRestored && !isLocal ? remote() : remoteQueue(name);
@@ -537,14 +464,6 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         super.removeProducer(name);
     }
 
-    private SimpleString requireVisibleQueue(SimpleString queue) throws ActiveMQException {
-        var own = names.queue(removePrefix(queue));
-        if (!names.isQueueVisible(own)) {
-            throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(own);
-        }
-        return names.tenant().isDefault() ? queue : own;
-    }
-
     @Override
     public boolean addUniqueMetaData(String key, String data) throws Exception {
         checkClientId(key, data);
@@ -610,7 +529,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         try {
             usage.requireCounted(sender);
         } catch (LimitExceededException tooMany) {
-            throw failTransaction(tx, usage.connection().reportToClient(tooMany));
+            throw sendRules.failTransaction(tx, usage.connection().reportToClient(tooMany));
         }
         if (tx == null || autoCommitSends) {
             return route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
@@ -648,70 +567,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean noAutoCreateQueue,
             RoutingContext context)
             throws Exception {
-        var named = address == null ? SimpleString.of(getDefaultAddress()) : address;
-        if (named == null) {
-            throw ActiveMQMessageBundle.BUNDLE.noAddress();
-        }
-        var bare = removePrefix(named);
-        try {
-            checkName(bare);
-            if (shardRules.isRemoteTemporary(bare)) {
-                // The owner applies the rules for producers, but only this shard knows the IDs that it has substituted.
-                admission.requestIds().beforeSend(this, tx, message, direct, noAutoCreateQueue);
-                remote().orElseThrow()
-                        .reply(bare, getRoutingTypeFromPrefix(named, routing), message, autoCommitSends ? null : tx);
-                return RoutingStatus.OK;
-            }
-            checkDestination(bare, message);
-            if (usage.isCore() && getRoutingTypeFromPrefix(named, routing) == null && !shardRules.isRemote(bare)) {
-                new MissingQueuePolicy(server, this).requireQueue(bare);
-            }
-        } catch (ActiveMQException rejection) {
-            throw failTransaction(tx, rejection);
-        }
-        var own = names.queue(bare);
-        if (!own.equals(bare)) {
-            named = own;
-            message.setAddress(own);
-        }
-        try {
-            var queue = admission.queueAt(own);
-            admission.admit(this, tx, own, queue, message);
-            if (queue != null
-                    && routing != RoutingType.MULTICAST
-                    && JmsHalfMessageHandler.isTransactionRequest(queue, message)) {
-                admission.halfMessages().perform(this, queue, message, tx != null && !autoCommitSends);
-                return RoutingStatus.OK;
-            }
-        } catch (SendRejectedException rejection) {
-            throw failTransaction(tx, rejection);
-        } catch (CmqException halfMessageError) {
-            throw failTransaction(tx, new SendRejectedException(halfMessageError.message()));
-        }
-        return super.send(tx, named, routing, message, direct, sender, noAutoCreateQueue, context);
-    }
-
-    private void checkDestination(SimpleString address, Message message)
-            throws ActiveMQException, ReflectiveOperationException {
-
-        if (!names.isVisible(address)) {
-            throw names.notFoundError(address);
-        }
-        if (shardRules.isRemote(address) && JmsHalfMessageHandler.hasStep(message)) {
-            // Forwarding would deliver the message before it is committed.
-            shardRules.requireLocal(address);
-        }
-    }
-
-    /**
-     * Marks the transaction as rollback-only and returns the reason. Core clients do not wait for the response to a
-     * send in a transaction, so the commit has to report the error.
-     */
-    private ActiveMQException failTransaction(@Nullable Transaction in, ActiveMQException reason) {
-        if (in != null && !autoCommitSends) {
-            in.markAsRollbackOnly(reason);
-        }
-        return reason;
+        var admitted = sendRules.admit(tx, address, routing, message);
+        return admitted.isEmpty()
+                ? RoutingStatus.OK
+                : super.send(tx, admitted.get(), routing, message, direct, sender, noAutoCreateQueue, context);
     }
 
     private OpenTransaction track(Transaction transaction) {

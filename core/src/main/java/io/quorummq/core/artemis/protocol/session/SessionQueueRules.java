@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.limit.LimitExceededException;
+import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
+import io.quorummq.core.artemis.tenant.TenantResolver;
+import java.util.concurrent.Callable;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the names that a session uses, and the queues and addresses that it is about to create. */
+record SessionQueueRules(
+        ActiveMQServer server,
+        TenantSession session,
+        ClientAdmission admission,
+        SessionNameResolver names,
+        SessionShardRules shardRules,
+        SessionUsage usage) {
+    void checkName(@Nullable SimpleString name) throws LimitExceededException {
+        try {
+            admission
+                    .limits()
+                    .texts()
+                    .checkName(name == null ? null : session.removePrefix(name), session.getRemotingConnection());
+        } catch (LimitExceededException tooLong) {
+            throw usage.connection().reportToClient(tooLong);
+        }
+    }
+
+    SimpleString requireVisibleQueue(SimpleString queue) throws ActiveMQException {
+        var own = names.queue(session.removePrefix(queue));
+        if (!names.isQueueVisible(own)) {
+            throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(own);
+        }
+        return names.tenant().isDefault() ? queue : own;
+    }
+
+    QueueConfiguration withTenantPrefix(QueueConfiguration queue) {
+        return names.tenant().isDefault()
+                ? queue
+                : queue.setAddress(queue.getAddress()).setName(names.queue(session.removePrefix(queue.getName())));
+    }
+
+    /** Returns a copy without the protocol's prefix, which the owner does not know. */
+    QueueConfiguration forOwner(QueueConfiguration queue) throws ActiveMQException {
+        var name = names.queue(session.removePrefix(queue.getName()));
+        checkName(queue.getAddress());
+        checkName(name);
+        admission.limits().texts().checkFilter(name, queue.getFilterString(), session.getRemotingConnection());
+        if (server.locateQueue(name) != null && session.remoteQueue(name).isEmpty()) {
+            throw ActiveMQMessageBundle.BUNDLE.queueAlreadyExists(
+                    name, server.locateQueue(name).getAddress());
+        }
+        return QueueConfiguration.of(queue)
+                .setRoutingType(session.getRoutingTypeFromPrefix(queue.getAddress(), queue.getRoutingType()))
+                .setAddress(session.removePrefix(queue.getAddress()))
+                .setName(name);
+    }
+
+    QueueConfiguration admitQueue(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
+        var name = session.removePrefix(withTenantPrefix(queue).getName());
+        var address = session.removePrefix(queue.getAddress());
+
+        admission.limits().texts().checkName(name, session.getRemotingConnection());
+        admission.limits().texts().checkFilter(name, queue.getFilterString(), session.getRemotingConnection());
+        var isNested = admission.security().owners().isMultiTenant() && CompositeAddress.isFullyQualified(name);
+        // The next leader would not know which tenant owns an address with a random name.
+        if (isNested
+                || !names.isQueueVisible(name)
+                || (!names.tenant().isDefault()
+                        && queue.isDurable()
+                        && TenantResolver.isGeneratedName(address.toString()))) {
+            throw names.notFoundError(name);
+        }
+        var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
+        temporaryQueues().checkQueue(bare, endsWithConnection);
+        admission
+                .limits()
+                .queues()
+                .requireCapacity(bare, session.getRemotingConnection().getRemoteAddress());
+        admission.tenants().requireCapacity(bare);
+        if ((queue.isTemporary() || !queue.isDurable()) && server.locateQueue(name) == null) {
+            usage.connection().addQueue(name);
+        }
+        return queue;
+    }
+
+    <T> T createChecked(SimpleString address, Callable<T> make) throws Exception {
+        try {
+            admission.limits().texts().checkName(address, session.getRemotingConnection());
+            if (!names.isVisible(address)) {
+                throw names.notFoundError(address);
+            }
+            shardRules.requireLocal(address);
+            return make.call();
+        } catch (CmqException tooMany) {
+            throw usage.connection().reportToClient(LimitExceededException.of(tooMany));
+        } catch (LimitExceededException tooMany) {
+            throw usage.connection().reportToClient(tooMany);
+        } finally {
+            admission.tenants().release(address);
+        }
+    }
+
+    TemporaryQueueCreationPolicy temporaryQueues() {
+        return new TemporaryQueueCreationPolicy(server, admission.security(), session);
+    }
+}

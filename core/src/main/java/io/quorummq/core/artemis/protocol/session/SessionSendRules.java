@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
+import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the messages that a session sends, and takes those that Artemis must not route. */
+record SessionSendRules(
+        ActiveMQServer server,
+        TenantSession session,
+        ClientAdmission admission,
+        SessionNameResolver names,
+        SessionShardRules shardRules,
+        SessionQueueRules queueRules,
+        SessionUsage usage) {
+    /** Returns the address at which Artemis is to route the message, or an empty result for a half message or a reply to another shard. */
+    Optional<SimpleString> admit(
+            @Nullable Transaction tx, @Nullable SimpleString address, RoutingType routing, Message message)
+            throws Exception {
+        var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
+        if (named == null) {
+            throw ActiveMQMessageBundle.BUNDLE.noAddress();
+        }
+        var bare = session.removePrefix(named);
+        try {
+            queueRules.checkName(bare);
+            if (shardRules.isRemoteTemporary(bare)) {
+                // The owner applies the rules for producers, but only this shard knows the IDs that it has substituted.
+                admission.requestIds().beforeSend(session, tx, message, false, false);
+                session.remote()
+                        .orElseThrow()
+                        .reply(
+                                bare,
+                                session.getRoutingTypeFromPrefix(named, routing),
+                                message,
+                                session.commitsEachSend() ? null : tx);
+                return Optional.empty();
+            }
+            checkDestination(bare, message);
+            if (usage.isCore()
+                    && session.getRoutingTypeFromPrefix(named, routing) == null
+                    && !shardRules.isRemote(bare)) {
+                new MissingQueuePolicy(server, session).requireQueue(bare);
+            }
+        } catch (ActiveMQException rejection) {
+            throw failTransaction(tx, rejection);
+        }
+        var own = names.queue(bare);
+        if (!own.equals(bare)) {
+            named = own;
+            message.setAddress(own);
+        }
+        try {
+            var queue = admission.queueAt(own);
+            admission.admit(session, tx, own, queue, message);
+            if (queue != null
+                    && routing != RoutingType.MULTICAST
+                    && JmsHalfMessageHandler.isTransactionRequest(queue, message)) {
+                admission.halfMessages().perform(session, queue, message, tx != null && !session.commitsEachSend());
+                return Optional.empty();
+            }
+        } catch (SendRejectedException rejection) {
+            throw failTransaction(tx, rejection);
+        } catch (CmqException halfMessageError) {
+            throw failTransaction(tx, new SendRejectedException(halfMessageError.message()));
+        }
+        return Optional.of(named);
+    }
+
+    private void checkDestination(SimpleString address, Message message)
+            throws ActiveMQException, ReflectiveOperationException {
+
+        if (!names.isVisible(address)) {
+            throw names.notFoundError(address);
+        }
+        if (shardRules.isRemote(address) && JmsHalfMessageHandler.hasStep(message)) {
+            // Forwarding would deliver the message before it is committed.
+            shardRules.requireLocal(address);
+        }
+    }
+
+    /**
+     * Marks the transaction as rollback-only and returns the reason. Core clients do not wait for the response to a
+     * send in a transaction, so the commit has to report the error.
+     */
+    ActiveMQException failTransaction(@Nullable Transaction in, ActiveMQException reason) {
+        if (in != null && !session.commitsEachSend()) {
+            in.markAsRollbackOnly(reason);
+        }
+        return reason;
+    }
+}

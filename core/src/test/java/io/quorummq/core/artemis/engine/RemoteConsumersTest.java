@@ -301,6 +301,23 @@ final class RemoteConsumersTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void topicMayHaveTheNameOfAQueue(Protocol protocol) throws Exception {
+        var name = "far.both." + protocol;
+        try (var connection = connect(protocol)) {
+            var session = connection.createSession();
+            var ofQueue = session.createConsumer(session.createQueue(name));
+            var ofTopic = session.createConsumer(session.createTopic(name));
+
+            session.createProducer(session.createTopic(name)).send(session.createTextMessage("published"));
+            ForwardingShards.send(session, name, List.of("sent"));
+
+            assertThat(texts(ofTopic, 1)).containsExactly("published");
+            assertThat(texts(ofQueue, 1)).containsExactly("sent");
+        }
+    }
+
     @Test
     void ownerShowsTheClientAndCanDisconnectIt() throws Exception {
         var failure = new CompletableFuture<JMSException>();

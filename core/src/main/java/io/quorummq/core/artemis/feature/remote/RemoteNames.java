@@ -146,6 +146,15 @@ public final class RemoteNames {
                 Boolean.toString(isAutoCreated));
     }
 
+    /** Adds a routing type to an existing address that has only the other one, if the address settings allow that. */
+    public void addRoutingType(SimpleString name, RoutingType type) throws Exception {
+        var known =
+                findAddress(name).filter(address -> !address.getRoutingTypes().contains(type));
+        if (known.isPresent() && settingsOf(name).isAutoCreateAddresses()) {
+            createAddress(known.get().addRoutingType(type), true);
+        }
+    }
+
     public void deleteAddress(SimpleString address, boolean deletesQueues) throws Exception {
         client.block(client.earlierSends(address));
         onOwners(address, Frame.Operation.DELETE_ADDRESS, address.toString(), Boolean.toString(deletesQueues));

@@ -5,6 +5,8 @@ import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPF
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_QUEUE_RECEIVER;
 
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
+import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ParameterisedAddress;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
@@ -69,7 +72,8 @@ final class DrainingSenderInstaller implements EventHandler {
                 reject(sender, obstacle.get());
                 return;
             }
-            LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI());
+            LinkRoutingHandler.addRequestedRoutingType(
+                    sender, opened.getSessionSPI(), address -> remoteAt(opened.getServer(), address));
             opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals));
         } catch (Exception e) {
             throw new IllegalStateException(e);
@@ -93,6 +97,15 @@ final class DrainingSenderInstaller implements EventHandler {
         } catch (WrongShardException e) {
             return Optional.of(e);
         }
+    }
+
+    private Optional<RemoteNames> remoteAt(ActiveMQServer server, SimpleString address) {
+        if (!CredentialSecurityManager.of(server).owners().hasRanges()) {
+            return Optional.empty();
+        }
+        return server.getSessions(client.getID().toString()).stream()
+                .findAny()
+                .flatMap(session -> ((TenantSession) session).remoteAt(address));
     }
 
     private void reject(Sender sender, WrongShardException reason) {

@@ -4,7 +4,9 @@ package io.quorummq.core.artemis.protocol.amqp;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_CONTROL_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ParameterisedAddress;
@@ -52,7 +54,9 @@ final class LinkRoutingHandler implements EventHandler {
      * Adds the routing type that a consumer's link requests to an address that so far has only the other type. Artemis
      * would reject the consumer, although it allows producers to use both types.
      */
-    static void addRequestedRoutingType(Link link, AMQPSessionCallback session) throws Exception {
+    static void addRequestedRoutingType(
+            Link link, AMQPSessionCallback session, Function<SimpleString, Optional<RemoteNames>> remoteAt)
+            throws Exception {
         if (!(link.getRemoteSource() instanceof Source source) || source.getAddress() == null || source.getDynamic()) {
             return;
         }
@@ -64,11 +68,15 @@ final class LinkRoutingHandler implements EventHandler {
         var name = SimpleString.of(
                 CompositeAddress.extractAddressName(ParameterisedAddress.extractAddress(source.getAddress())));
         var known = session.getAddress(name);
-        if (known == null || known.isTemporary() || known.getRoutingTypes().contains(type)) {
-            return;
-        }
+        var remote = remoteAt.apply(name);
         try {
-            session.checkAddressAndAutocreateIfPossible(name, type);
+            if (remote.isPresent()) {
+                remote.get().addRoutingType(session.removePrefix(name), type);
+            } else if (known != null
+                    && !known.isTemporary()
+                    && !known.getRoutingTypes().contains(type)) {
+                session.checkAddressAndAutocreateIfPossible(name, type);
+            }
         } catch (ActiveMQException refused) {
             LOG.debug(
                     "Failed to add a routing type to address {} ({}); the consumer will be rejected",

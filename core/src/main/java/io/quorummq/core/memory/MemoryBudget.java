@@ -40,7 +40,7 @@ public record MemoryBudget(long heapBytes, long nodeHeapBytes) {
         /** The IDs used for duplicate detection. */
         DUPLICATE_IDS(4),
 
-        /** Messages of other shards' queues that consumers have not settled, and replies on their way to other shards. */
+        /** Messages of other shards' queues on their way to consumers, and replies on their way to other shards. */
         MESSAGES_IN_TRANSIT(4);
 
         private final int percent;

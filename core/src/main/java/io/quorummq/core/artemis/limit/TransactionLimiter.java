@@ -173,6 +173,13 @@ public final class TransactionLimiter implements ActiveMQServerMessagePlugin, Ac
         }
     }
 
+    /** Charges a message that a transaction holds without having routed it. */
+    public void chargeMessage(Transaction tx, long bytes) {
+        if (tx.getProperty(PROPERTY) instanceof OpenTransaction tracked) {
+            charge(tracked, ENTRY_BYTES + bytes);
+        }
+    }
+
     private void charge(OpenTransaction tracked, long bytes) {
         if (tracked.add(bytes) > bytesMax) {
             tracked.fail(ResourceLimit.TRANSACTION_BYTES);

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
@@ -21,8 +25,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.awaitility.core.ThrowingRunnable;
@@ -38,6 +45,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class RemoteConsumersTest {
     private static final long WAIT_MILLIS = 20_000;
 
+    /** Leaves less than 2 MB for messages in transit. */
+    private static final EngineSettings SMALL_HEAP = EngineSettings.of(Map.of(), new MemoryBudget(64 << 20));
+
     private static LinkedShards shards;
 
     enum Protocol {
@@ -49,7 +59,7 @@ final class RemoteConsumersTest {
     static void start(@TempDir Path directory) throws IOException {
         shards = LinkedShards.start(
                 directory,
-                home -> TestEngine.with(home, "<max-delivery-attempts>3</max-delivery-attempts>"),
+                home -> TestEngine.with(home, "<max-delivery-attempts>3</max-delivery-attempts>", SMALL_HEAP),
                 "far",
                 "other");
         shards.shard(1).credentials().put("replier", new Credential("replier", "key").withNear("far"));
@@ -71,7 +81,7 @@ final class RemoteConsumersTest {
     @EnumSource
     void messagesArriveInOrderAndAreAcknowledgedOnTheirShard(Protocol protocol) throws Exception {
         var name = "far.order." + protocol;
-        var bodies = ForwardingShards.numbered("m", 2_500);
+        var bodies = ForwardingShards.numbered("m", 5_000);
         try (var connection = connect(protocol)) {
             var sending = connection.createSession(Session.SESSION_TRANSACTED);
             ForwardingShards.send(sending, name, bodies);
@@ -316,6 +326,48 @@ final class RemoteConsumersTest {
             assertThat(texts(ofTopic, 1)).containsExactly("published");
             assertThat(texts(ofQueue, 1)).containsExactly("sent");
         }
+    }
+
+    @Test
+    void messagesInTransitDoNotOvertakeOneThatWasRolledBack() throws Exception {
+        var owner = shards.shard(1);
+        owner.engine()
+                .server()
+                .getAddressSettingsRepository()
+                .addMatch("far.retried", new AddressSettings().setMaxDeliveryAttempts(-1));
+        owner.create("far.retried", QueueAttributes.DEFAULT);
+        owner.sendTo("far.retried", "first", Duration.ZERO);
+        try (var connection = connect(Protocol.CORE)) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            var consumer = session.createConsumer(session.createQueue("far.retried"));
+            for (var round = 0; round < 150; round++) {
+                assertThat(texts(consumer, 1)).as("round %d", round).containsExactly("first");
+                var later =
+                        owner.broker().send(owner.find("far.retried"), List.of(new NewMessage("later", Duration.ZERO)));
+                session.rollback();
+                TestEngine.now(later);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void transactionCommitsAfterItsQueueWasDeleted(Protocol protocol) throws Exception {
+        var name = "far.deleted." + protocol;
+        try (var connection = connect(protocol)) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            ForwardingShards.send(session, name, List.of("received"));
+            session.commit();
+            ForwardingShards.send(
+                    session, "near.kept." + protocol, texts(session.createConsumer(session.createQueue(name)), 1));
+            var real = (ServerConsumer)
+                    shards.shard(1).gate(name).getConsumers().iterator().next();
+            shards.shard(1).engine().server().destroyQueue(SimpleString.of(name), null, false, true);
+            eventually(() -> assertThat(real.isClosed()).isTrue());
+
+            session.commit();
+        }
+        awaitCount(0, "near.kept." + protocol, 1);
     }
 
     @Test

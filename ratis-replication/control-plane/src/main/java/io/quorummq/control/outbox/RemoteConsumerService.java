@@ -95,7 +95,7 @@ public record RemoteConsumerService(String self, Shards shards, ReplicatedLayout
                 .register(registry);
         Gauge.builder("quorummq.remote.transit.bytes", () -> sum(RemoteEngine::transitBytes))
                 .description(
-                        "Heap that messages from other shards occupy until this node's consumers have settled them")
+                        "Heap that messages from other shards occupy until they are written to this node's consumers")
                 .register(registry);
     }
 

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.feature.remote;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Futures;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +29,6 @@ final class ProxyFeed {
     private static final ClientCredit WINDOW = new ClientCredit(1_000, 1 << 20);
 
     private static final ClientCredit ONE_MESSAGE = new ClientCredit(1, 1);
-    private static final Duration MEMORY_CHECK_PERIOD = Duration.ofMillis(100);
 
     private final RemoteContext context;
     private final RemoteClient client;
@@ -41,7 +39,7 @@ final class ProxyFeed {
     private final ArrayDeque<ProxyReference> waiting = new ArrayDeque<>();
     private final AtomicBoolean isPrompted = new AtomicBoolean();
     private long waitingBytes;
-    private boolean isShortOfMemory;
+
     private boolean hasReportedEnd;
     private @Nullable RemoteConsumer consumer;
 
@@ -111,38 +109,33 @@ final class ProxyFeed {
     }
 
     private void deliverWaiting(RemoteConsumer target) throws Exception {
+        var delivered = new ArrayList<ProxyReference>(waiting.size());
         while (!waiting.isEmpty() && target.handle(waiting.getFirst()) == HandleStatus.HANDLED) {
             var ref = waiting.removeFirst();
             waitingBytes -= ref.bytes();
             ref.source().onHandedOver(ref.id().delivery());
             ref.setInDelivery(true);
-            var isConverted = target.deliver(ref);
-            if (isBrowser()) {
-                // An AMQP link has yet to write the message, on a thread of its own.
-                client.afterPendingWrites(() -> onAcknowledged(ref));
-            } else if (!isConverted && target.removeReferenceByID(ref.getMessageID()) != null) {
+            delivered.add(ref);
+            if (!target.deliver(ref) && target.removeReferenceByID(ref.getMessageID()) != null) {
                 target.metricsAcknowledge(ref, null);
                 send(List.of(ref.withOutcome(Frame.Outcome.UNCONVERTIBLE)));
             }
         }
+        if (!delivered.isEmpty()) {
+            target.afterWrites(() -> onWritten(delivered));
+        }
     }
 
-    /** While the memory is used up, a consumer gets one message at a time, and none until it has settled the others. */
-    private void grant(RemoteConsumer target, boolean isExact) {
-        var max = WINDOW;
-        if (memory.isFull()) {
-            max = attachments.all().stream().anyMatch(Attachment::hasUnsettled) ? ClientCredit.NONE : ONE_MESSAGE;
-            if (!isShortOfMemory) {
-                isShortOfMemory = true;
-                context.after(
-                        MEMORY_CHECK_PERIOD,
-                        () -> execute(() -> {
-                            isShortOfMemory = false;
-                            prompt();
-                        }));
-            }
+    private void onWritten(List<ProxyReference> refs) {
+        refs.forEach(ref -> ref.onWritten(memory));
+        if (isBrowser()) {
+            execute(() -> refs.forEach(this::settle));
         }
-        var wanted = target.credit().minus(waiting.size(), waitingBytes, max);
+    }
+
+    /** While the memory is used up, a consumer gets one message at a time. */
+    private void grant(RemoteConsumer target, boolean isExact) {
+        var wanted = target.credit().minus(waiting.size(), waitingBytes, memory.isFull() ? ONE_MESSAGE : WINDOW);
         attachments.all().forEach(attachment -> attachment.grant(wanted, isExact));
     }
 
@@ -211,9 +204,7 @@ final class ProxyFeed {
         if (wasOpen) {
             ref.source().onSettled();
         }
-        if (isShortOfMemory) {
-            prompt();
-        }
+
         return wasOpen;
     }
 

@@ -2,24 +2,29 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.impl.MessageReferenceImpl;
+import org.jspecify.annotations.Nullable;
 
-/** A message that an owner has delivered to a proxy. */
+/** A message that an owner has delivered to a proxy. Its content is dropped once it has been written to the client, because a redelivery comes from the owner again. */
 final class ProxyReference extends MessageReferenceImpl {
     private final Attachment source;
     private final long delivery;
     private final int bytes;
-    private final int memory;
+    private final AtomicInteger memory;
+    private volatile @Nullable Message content;
     private volatile Frame.Outcome outcome = Frame.Outcome.REDELIVER;
-    private boolean isFreed;
+    private boolean isSettled;
 
     ProxyReference(Message message, ProxyQueue queue, Attachment source, Frame.Deliver frame) {
-        super(message, queue);
+        super(new Placeholder(message), queue);
+        this.content = message;
         this.source = source;
         this.delivery = frame.delivery();
         this.bytes = frame.message().size();
-        this.memory = message.getMemoryEstimate();
+        this.memory = new AtomicInteger(message.getMemoryEstimate());
         // The consumer counts this delivery again, and a browser never counts one.
         setDeliveryCount(source.feed().isBrowser() ? frame.count() : frame.count() - 1);
         if (frame.needsNewId()) {
@@ -50,19 +55,51 @@ final class ProxyReference extends MessageReferenceImpl {
         return this;
     }
 
+    @Override
+    public Message getMessage() {
+        var message = content;
+        return message != null ? message : super.getMessage();
+    }
+
     void retain(TransitMemory transit) {
-        transit.add(memory);
+        transit.add(memory.get());
         getMessage().refUp();
+    }
+
+    /** Drops the content. A large message is written in parts, so its file stays until the message is settled. */
+    void onWritten(TransitMemory transit) {
+        transit.add(-memory.getAndSet(0));
+        if (!getMessage().isLargeMessage()) {
+            content = null;
+        }
     }
 
     /** Frees the message's memory, and the file of a large one. Returns false if that was already done. */
     boolean free(TransitMemory transit) {
-        if (isFreed) {
+        if (isSettled) {
             return false;
         }
-        isFreed = true;
-        transit.add(-memory);
-        getMessage().refDown();
+        isSettled = true;
+        transit.add(-memory.getAndSet(0));
+        if (getMessage().isLargeMessage()) {
+            getMessage().refDown();
+        }
         return true;
+    }
+
+    /** Has what Artemis needs in order to settle a message: its ID, and its size for the consumer's metrics. */
+    private static final class Placeholder extends CoreMessage {
+        private final int size;
+
+        Placeholder(Message original) {
+            this.size = original.getEncodeSize();
+            setMessageID(original.getMessageID());
+        }
+
+        @Override
+        @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+        public int getEncodeSize() {
+            return size;
+        }
     }
 }

@@ -41,10 +41,12 @@ final class RemoteAcks extends TransactionOperationAbstract {
     private final Decisions decisions;
     private final Transaction tx;
     private final long id;
-    private final Map<ProxyLink, List<Frame.DeliveryId>> byOwner = new LinkedHashMap<>(2);
+    private final List<ProxyReference> unvoted = new ArrayList<>();
     private final Set<RemoteClient> clients = new HashSet<>(2);
+    private final Map<ProxyLink, List<Frame.DeliveryId>> byOwner = new LinkedHashMap<>(2);
+
     private boolean hasBranches;
-    private boolean isChangedSinceVote;
+
     private boolean isEnded;
     private @Nullable CompletableFuture<Void> preparing;
     private volatile Decisions.@Nullable Decision decision;
@@ -74,15 +76,19 @@ final class RemoteAcks extends TransactionOperationAbstract {
     }
 
     synchronized void add(ProxyReference ref) {
-        var source = ref.source();
-        clients.add(source.feed().client());
-        isChangedSinceVote = true;
-        if (!source.isQueueDeleted()) {
-            byOwner.computeIfAbsent(source.owner(), first -> new ArrayList<>()).add(ref.id());
-        }
+        clients.add(ref.source().feed().client());
+        unvoted.add(ref);
     }
 
-    private synchronized List<Integer> shards() {
+    /** Assigns the acknowledgements to their owners, and returns the shards of those. A deleted queue needs none. */
+    private synchronized List<Integer> collect() {
+        for (var ref : unvoted) {
+            if (!ref.source().isQueueDeleted()) {
+                byOwner.computeIfAbsent(ref.source().owner(), first -> new ArrayList<>())
+                        .add(ref.id());
+            }
+        }
+        unvoted.clear();
         return byOwner.keySet().stream()
                 .map(owner -> owner.link().peer())
                 .distinct()
@@ -98,7 +104,7 @@ final class RemoteAcks extends TransactionOperationAbstract {
             hasBranches = true;
             decisions.begin(id);
         }
-        isChangedSinceVote = false;
+
         var votes = new ArrayList<CompletableFuture<List<String>>>();
         byOwner.forEach((owner, deliveries) -> votes.add(
                 owner.call(call -> new Frame.Acknowledge(call, isOnePhase ? 0 : id, tx.isAsync(), deliveries))));
@@ -112,7 +118,7 @@ final class RemoteAcks extends TransactionOperationAbstract {
      */
     @Override
     public void beforeCommit(Transaction same) throws Exception {
-        var shards = shards();
+        var shards = collect();
         if (shards.isEmpty()) {
             return;
         }
@@ -120,7 +126,7 @@ final class RemoteAcks extends TransactionOperationAbstract {
             decision = decisions.record(tx, shards);
             return;
         }
-        var isOnePhase = shards.size() == 1 && !tx.isContainsPersistent();
+        var isOnePhase = shards.size() == 1 && !hasOwnWork();
         if (!isOnePhase) {
             decision = decisions.record(tx, shards);
         }
@@ -141,6 +147,16 @@ final class RemoteAcks extends TransactionOperationAbstract {
                     this::writeCommit,
                     failure -> abort(failure, ofClient, reopen, ended));
         });
+    }
+
+    /** Returns whether anything but the owners' acknowledgements depends on the outcome, which one phase may leave unknown. */
+    private boolean hasOwnWork() {
+        return tx.isContainsPersistent()
+                || tx.getAllOperations().stream().anyMatch(operation -> {
+                    var refs = operation.getRelatedMessageReferences();
+                    return operation instanceof RemoteReplies.PendingReply
+                            || (refs != null && !refs.stream().allMatch(ProxyReference.class::isInstance));
+                });
     }
 
     /** Returns the action that gives the transaction back its operations, which Artemis takes away when it commits. */
@@ -202,6 +218,7 @@ final class RemoteAcks extends TransactionOperationAbstract {
             afterVotes(earlier, false, () -> requirePrepared(ended), abort);
             return;
         }
+        collect();
         afterVotes(
                 vote(false),
                 true,
@@ -219,7 +236,7 @@ final class RemoteAcks extends TransactionOperationAbstract {
 
     @Override
     public synchronized void beforePrepare(Transaction same) throws ActiveMQXAException {
-        if (isChangedSinceVote) {
+        if (!unvoted.isEmpty()) {
             throw new ActiveMQXAException(
                     XAException.XAER_PROTO, "a session has received a message in the transaction during its prepare");
         }

@@ -128,12 +128,6 @@ final class RemoteClient {
                 : control.forwarded(address.toString(), OUTBOX_WAIT_MAX);
     }
 
-    /** Runs a task when the connection's network thread has written the messages that were passed to it. */
-    void afterPendingWrites(Runnable task) {
-        var network = connection.getTransportConnection().getEventLoop();
-        context.execute(network == null ? Runnable::run : network, task);
-    }
-
     /**
      * Blocks until an attempt has a result, and repeats it while a shard is unavailable. A network thread serves other clients
      * too, so it makes only one attempt.  If no attempt succeeds, the connection is closed as in a failover, which makes the client repeat its

@@ -7,6 +7,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
 
     private final ProxyFeed feed;
     private final ServerSession session;
+    private final Object startLock = new Object();
     private volatile boolean isStarted;
 
     /** Whether a core client has taken back its credit, as it does after each {@code receive} without prefetch. */
@@ -90,6 +92,15 @@ public final class RemoteConsumer extends ServerConsumerImpl {
         }
     }
 
+    /** Runs a task when the delivered messages have been encoded. Only an AMQP link does that later, on its connection's thread. */
+    void afterWrites(Runnable task) {
+        if (getProtocolContext() instanceof ProtonServerSenderContext link) {
+            link.getSessionContext().getAMQPConnectionContext().runLater(task);
+        } else {
+            task.run();
+        }
+    }
+
     /** Delivers a message that {@link #handle} has accepted, and returns false if it could not be converted. */
     boolean deliver(MessageReference ref) throws Exception {
         hasUnconvertible = false;
@@ -99,9 +110,24 @@ public final class RemoteConsumer extends ServerConsumerImpl {
 
     @Override
     public void setStarted(boolean started) {
-        isStarted = started || isBrowseOnly();
-        super.setStarted(started);
+        synchronized (startLock) {
+            isStarted = started || isBrowseOnly();
+        }
+        if (started) {
+            feed.execute(this::resume);
+        } else {
+            super.setStarted(false);
+        }
         feed.prompt();
+    }
+
+    /** Runs after the releases of a rollback, so that no waiting message overtakes the returned ones. */
+    private void resume() {
+        synchronized (startLock) {
+            if (isStarted && !isClosed()) {
+                super.setStarted(true);
+            }
+        }
     }
 
     @Override

@@ -161,7 +161,7 @@ public final class RemoteEngine implements EnginePart {
         return branches;
     }
 
-    /** Returns the heap that the messages of other shards' queues occupy until their consumers have settled them. */
+    /** Returns the heap that the messages of other shards' queues occupy until they are written to their consumers. */
     public long transitBytes() {
         return shared.memory().bytes();
     }

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,6 +26,7 @@ import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Sends messages to the temporary queues and topics of other shards. Like those queues, the messages are not stored. */
 final class RemoteReplies {
@@ -34,6 +38,7 @@ final class RemoteReplies {
 
     private final RemoteContext context;
     private final TransitMemory memory;
+    private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
     private final Map<String, Place> places = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
@@ -48,6 +53,20 @@ final class RemoteReplies {
     });
 
     private record Place(int shard, long foundNanos) {}
+
+    /** Sends a reply when its transaction has committed. */
+    static final class PendingReply extends TransactionOperationAbstract {
+        private final Supplier<CompletableFuture<Void>> transfer;
+
+        PendingReply(Supplier<CompletableFuture<Void>> transfer) {
+            this.transfer = transfer;
+        }
+
+        @Override
+        public void afterCommit(Transaction tx) {
+            var unused = transfer.get();
+        }
+    }
 
     RemoteReplies(RemoteContext context, TransitMemory memory) {
         this.context = context;
@@ -107,30 +126,30 @@ final class RemoteReplies {
         if (place == null) {
             throw new ActiveMQNonExistentQueueException("temporary queue " + address + " no longer exists");
         }
-        memory.add(encoded.size());
-        Supplier<CompletableFuture<Void>> transfer = () -> client.shared()
-                .links()
-                .with(place.shard(), owner -> {
-                    var number = owner.introduce(client);
-                    return owner.call(call -> new Frame.Send(
-                            call, number, address.toString(), routing == null ? -1 : routing.getType(), encoded));
-                })
-                .handle((done, failure) -> onSent(address, encoded, failure));
+        Supplier<CompletableFuture<Void>> transfer = () -> transfer(client, place.shard(), address, routing, encoded);
         if (tx == null) {
             context.responses().hold(context.server().getStorageManager().getContext(), transfer.get());
-            return;
+        } else {
+            tx.addOperation(new PendingReply(transfer));
+            context.engine().part(ResourceLimitEngine.class).transactions().chargeMessage(tx, encoded.size());
         }
-        tx.addOperation(new TransactionOperationAbstract() {
-            @Override
-            public void afterCommit(Transaction same) {
-                var unused = transfer.get();
-            }
+    }
 
-            @Override
-            public void afterRollback(Transaction same) {
-                memory.add(-encoded.size());
-            }
-        });
+    private CompletableFuture<Void> transfer(
+            RemoteClient client,
+            int shard,
+            SimpleString address,
+            @Nullable RoutingType routing,
+            EncodedMessage message) {
+        memory.add(message.size());
+        return client.shared()
+                .links()
+                .with(shard, owner -> {
+                    var number = owner.introduce(client);
+                    return owner.call(call -> new Frame.Send(
+                            call, number, address.toString(), routing == null ? -1 : routing.getType(), message));
+                })
+                .handle((done, failure) -> onSent(address, message, failure));
     }
 
     private void requireRoom(SimpleString address, Message message) throws ActiveMQException {
@@ -148,7 +167,11 @@ final class RemoteReplies {
     private @Nullable Void onSent(SimpleString address, EncodedMessage message, @Nullable Throwable failure) {
         memory.add(-message.size());
         if (failure != null) {
-            LOG.debug("Dropped a message for temporary queue {}", address, failure);
+            var cause = FutureFailure.cause(failure);
+            var isExpected =
+                    cause instanceof ActiveMQNonExistentQueueException || cause instanceof ShardUnavailableException;
+            LOG.atLevel(!isExpected && warnings.allows() ? Level.WARN : Level.DEBUG)
+                    .log("Dropped a message for temporary queue {} of another shard: {}", address, cause.getMessage());
             // The next send then looks for the queue again, and fails if it is gone.
             places.computeIfPresent(
                     address.toString(),

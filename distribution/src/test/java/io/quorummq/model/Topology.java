@@ -204,15 +204,13 @@ final class Topology implements AutoCloseable {
     }
 
     Client consumer(Protocol protocol, Destination of) {
-        var zone = needsNearLogin(protocol)
-                ? of.zone()
-                : ModelCluster.zoneAfter(of.zone(), 1 + (int) (scenario.seed() & 1));
+        var zone = needsNearLogin() ? of.zone() : ModelCluster.zoneAfter(of.zone(), 1 + (int) (scenario.seed() & 1));
         return cluster.client(protocol, cluster.consumer(zone), number + 1);
     }
 
     /** Returns whether the manual requires a consumer to log in on the shard of its queue. */
-    private boolean needsNearLogin(Protocol protocol) {
-        return protocol == Protocol.MQTT || Size.mayExceedForwardingLimit(scenario) || !cluster.hasRemoteConsumers();
+    private boolean needsNearLogin() {
+        return Size.mayExceedForwardingLimit(scenario) || !cluster.hasRemoteConsumers();
     }
 
     JmsLibraryClient subscriber() {

@@ -32,11 +32,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.eclipse.paho.client.mqttv3.IMqttDeliveryToken;
+import org.eclipse.paho.client.mqttv3.MqttCallback;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
+import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +164,7 @@ final class RangeSplitTest {
             client.publish("yard/state", "stays".getBytes(UTF_8), 1, true);
             client.subscribe("plant/+/alarm", 1);
         });
+        useMqtt(cluster, "sensor", true, client -> client.publish("plant/1/alarm", "before".getBytes(UTF_8), 1, false));
         assertThat(failure(cluster, "shard split --tenant=default --prefix=plant.o --yes --spread"))
                 .contains("would miss the messages");
 
@@ -170,6 +176,8 @@ final class RangeSplitTest {
         assertThat(queuesOn(cluster, 3)).containsExactly("plant.orders");
         assertThat(queuesOn(cluster, 0)).contains("DLQ").doesNotContain("plant.orders");
         assertThat(retained(cluster, "yard/state")).isEqualTo("stays");
+        assertThat(retained(cluster, "plant/state")).isEqualTo("moves");
+        sessionKeepsTheSubscriptionThatHasMoved(cluster);
         cluster.command("credential", "set", OPERATOR.secretId(), "--near=plant", "--yes");
         assertThat(retained(cluster, "plant/state")).isEqualTo("moves");
         assertThat(failure(cluster, "tenant create plant")).contains("conflicts with");
@@ -177,6 +185,14 @@ final class RangeSplitTest {
         assertThat(failure(cluster, "queue create plants.stray")).contains("CreateQueue rejected");
         cluster.command("tenant", "delete", "plants");
         cluster.command("queue", "create", "plants.stray");
+    }
+
+    private static void sessionKeepsTheSubscriptionThatHasMoved(ShardedCluster cluster) throws MqttException {
+        var received = new CopyOnWriteArrayList<String>();
+        useMqtt(cluster, "device", false, received::add, client -> {
+            client.publish("plant/2/alarm", "after".getBytes(UTF_8), 1, false);
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(received).containsExactly("before", "after"));
+        });
     }
 
     private static void tenantIsDeletedOnlyIfAllOfItsShardsAreEmpty(ShardedCluster cluster, SplitTenant acme) {
@@ -208,12 +224,30 @@ final class RangeSplitTest {
 
     private static void useMqtt(ShardedCluster cluster, String clientId, boolean isClean, MqttSteps steps)
             throws MqttException {
+        useMqtt(cluster, clientId, isClean, body -> {}, steps);
+    }
+
+    private static void useMqtt(
+            ShardedCluster cluster, String clientId, boolean isClean, Consumer<String> bodies, MqttSteps steps)
+            throws MqttException {
         var options = new MqttConnectOptions();
         options.setUserName(OPERATOR.secretId());
         options.setPassword(OPERATOR.secretKey().toCharArray());
         options.setCleanSession(isClean);
         var url = "tcp://127.0.0.1:" + cluster.port("n1", Port.CORE);
         try (var client = new MqttClient(url, clientId, new MemoryPersistence())) {
+            client.setCallback(new MqttCallback() {
+                @Override
+                public void messageArrived(String topic, MqttMessage message) {
+                    bodies.accept(new String(message.getPayload(), UTF_8));
+                }
+
+                @Override
+                public void connectionLost(Throwable cause) {}
+
+                @Override
+                public void deliveryComplete(IMqttDeliveryToken token) {}
+            });
             client.connect(options);
             try {
                 steps.run(client);

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
@@ -367,14 +368,10 @@ final class SpreadLoginsTest {
     }
 
     @Test
-    void mqttClientsAreServedNearTheirName() throws Exception {
+    void mqttClientsSubscribeThroughAnyShard() throws Exception {
         subscribeOverMqtt("tcp", NEAR);
         subscribeOverMqtt("ws", NEAR);
-        assertThatThrownBy(() -> subscribeOverMqtt("tcp", HOME))
-                .isInstanceOfSatisfying(
-                        MqttException.class,
-                        error -> assertThat(error.getReasonCode())
-                                .isEqualTo(MqttException.REASON_CODE_SUBSCRIBE_FAILED));
+        subscribeOverMqtt("tcp", HOME);
     }
 
     private static void subscribeOverMqtt(String scheme, Credential login) throws MqttException {
@@ -384,7 +381,11 @@ final class SpreadLoginsTest {
             options.setPassword(login.secretKey().toCharArray());
             client.connect(options);
             try {
-                client.subscribe("orders/#", 1);
+                var received = new CompletableFuture<String>();
+                client.subscribe("orders/#", 2, (topic, message) -> received.complete(topic));
+                client.publish("orders/mqtt", new byte[1], 2, false);
+                assertThat(received).succeedsWithin(PATIENCE).isEqualTo("orders/mqtt");
+                client.unsubscribe("orders/#");
             } finally {
                 client.disconnect(0);
             }

@@ -27,7 +27,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.ServerSession;
@@ -35,7 +34,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlug
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which logins consume addresses that a split could put out of their reach. Once clients can use the other shards of a tenant, those are only the addresses of MQTT subscribers and of other tenants. A pair is stored in the background when it is first seen, and again at
+ * Records which logins consume addresses that a split could put out of their reach. Once clients can use the other shards of a tenant, those are only the addresses of other tenants. A pair is stored in the background when it is first seen, and again at
  * most once a day while it is in use. A split leaves the records on both shards, and each deletes those of the other's
  * names.
  */
@@ -44,9 +43,6 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
 
     /** The number of pairs beyond which a login with a new name counts as consuming all names of that tenant. */
     private static final int PAIRS_MAX = 20_000;
-
-    /** Follows the time in the record of an MQTT subscriber's pair, once the other clients reach all shards. */
-    private static final String OF_MQTT = " mqtt";
 
     private static final int ADDRESS_CHARACTERS_MAX = 1024;
     private static final Duration REFRESH_PERIOD = Duration.ofDays(1);
@@ -66,8 +62,6 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
 
     /** The time of each pair's last use, to within {@link #REFRESH_PERIOD}. */
     private final Map<Pair, Long> usedMillis = new ConcurrentHashMap<>();
-
-    private final Set<Pair> ofMqtt = ConcurrentHashMap.newKeySet();
 
     /** The pairs whose address did not exist at the last sweep. */
     private Set<Pair> missing = Set.of();
@@ -96,12 +90,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
 
     @Override
     public void load() {
-        records.all().forEach((key, value) -> {
-            usedMillis.put(Pair.parse(key), Long.parseLong(value.replace(OF_MQTT, "")));
-            if (value.endsWith(OF_MQTT)) {
-                ofMqtt.add(Pair.parse(key));
-            }
-        });
+        records.all().forEach((key, value) -> usedMillis.put(Pair.parse(key), Long.parseLong(value)));
         writer = new FutureExecutor(server.getExecutorFactory().getExecutor());
     }
 
@@ -135,18 +124,13 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         if (login == null) {
             return;
         }
-        var isMqtt = session.getRemotingConnection() instanceof MQTTConnection;
         var pair = new Pair(login, consumer.getQueueAddress().toString());
-        if (!isRelevant(pair) || (reachesOtherShards.getAsBoolean() && !isMqtt && !crossesTenants(pair))) {
+        if (!isRelevant(pair) || (reachesOtherShards.getAsBoolean() && !crossesTenants(pair))) {
             return;
         }
         var fits = usedMillis.containsKey(pair)
                 || (usedMillis.size() < PAIRS_MAX && pair.address().length() <= ADDRESS_CHARACTERS_MAX);
-        var recorded = fits ? pair : new Pair(login, tenantOf(pair).addressOf(""));
-        if (isMqtt && reachesOtherShards.getAsBoolean() && ofMqtt.add(recorded)) {
-            usedMillis.remove(recorded);
-        }
-        touch(recorded);
+        touch(fits ? pair : new Pair(login, tenantOf(pair).addressOf("")));
     }
 
     /** Returns whether the login moves with another tenant than that of the address. */
@@ -202,7 +186,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
             } else if (millis == null) {
                 records.delete(pair.key());
             } else {
-                records.store(pair.key(), millis + (ofMqtt.contains(pair) ? OF_MQTT : ""));
+                records.store(pair.key(), millis.toString());
             }
             return true;
         });
@@ -225,7 +209,6 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
             var isMissing = !isOverflow(pair) && server.getAddressInfo(SimpleString.of(pair.address())) == null;
             if (!isRelevant(pair) || now - millis > UNUSED_MAX.toMillis() || (isMissing && missing.contains(pair))) {
                 usedMillis.remove(pair);
-                ofMqtt.remove(pair);
                 write(pair);
             } else if (isMissing) {
                 stillMissing.add(pair);
@@ -247,9 +230,8 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         var ofTenant = consumer.pairs().stream()
                 .filter(pair -> tenantOf(pair).equals(tenant))
                 .toList();
-        // An MQTT subscriber that is offline may have been recorded before its protocol was.
         var matched = ofTenant.stream()
-                .filter(pair -> !reachesOtherShards.getAsBoolean() || ofMqtt.contains(pair) || consumer.hasSessions())
+                .filter(pair -> !reachesOtherShards.getAsBoolean())
                 .map(pair -> isOverflow(pair) ? MatchedNames.ALL : MatchedNames.of(tenant, pair.address(), wildcards))
                 .toList();
         var near = Optional.ofNullable(consumer.login().target())

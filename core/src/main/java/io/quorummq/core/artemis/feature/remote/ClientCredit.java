@@ -17,6 +17,11 @@ record ClientCredit(long messages, long bytes) {
         if (consumer.getProtocolContext() instanceof ProtonServerSenderContext link) {
             return new ClientCredit((int) ArtemisFields.AMQP_LINK_CREDITS.getVolatile(link), bytes);
         }
+        if (consumer.getConnectionProtocolName().startsWith(MqttShards.PROTOCOL)) {
+            return consumer.getProtocolData() instanceof MqttShards.Subscriber mqtt
+                    ? new ClientCredit(mqtt.window(), bytes)
+                    : NONE;
+        }
         if (!OpenWire.PROTOCOL.equals(consumer.getConnectionProtocolName())) {
             return new ClientCredit(Long.MAX_VALUE, bytes);
         }

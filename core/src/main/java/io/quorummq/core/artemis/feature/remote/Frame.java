@@ -16,7 +16,8 @@ sealed interface Frame {
         DELETE_QUEUE,
         DESTROY_QUEUE,
         CREATE_ADDRESS,
-        DELETE_ADDRESS
+        DELETE_ADDRESS,
+        MQTT
     }
 
     /** What happens to a released message. */
@@ -116,7 +117,14 @@ sealed interface Frame {
      * @param recalls the number of recalls that the owner had seen
      * @param needsNewId whether an OpenWire client would take the message for a duplicate
      */
-    record Deliver(long consumer, int recalls, long delivery, int count, boolean needsNewId, EncodedMessage message)
+    record Deliver(
+            long consumer,
+            int recalls,
+            long delivery,
+            int count,
+            boolean needsNewId,
+            MqttShards.Origin origin,
+            EncodedMessage message)
             implements Frame {}
 
     /** Reports that a browser has got all messages. */

@@ -173,6 +173,8 @@ final class FrameCodec {
                         out.writeLong(frame.delivery());
                         out.writeInt(frame.count());
                         out.writeBoolean(frame.needsNewId());
+                        out.writeLong(frame.origin().queueId());
+                        out.writeLong(frame.origin().messageId());
                         frame.message().writeTo(out);
                     },
                     in -> new Deliver(
@@ -181,6 +183,7 @@ final class FrameCodec {
                             in.readLong(),
                             in.readInt(),
                             in.readBoolean(),
+                            new MqttShards.Origin(in.readLong(), in.readLong()),
                             EncodedMessage.readFrom(in))),
             new Layout<>(
                     EndOfQueue.class,

@@ -113,7 +113,8 @@ final class OwnerConsumer {
         sentBytes.addAndGet(encoded.size());
         var needsNewId = OpenWireDuplicateBypass.needsNewId(ref)
                 || context.engine().part(RewindEngine.class).isRewound(ref);
-        link.send(new Frame.Deliver(real.getID(), recalls.get(), lastDelivery, count, needsNewId, encoded));
+        var origin = new MqttShards.Origin(real.getQueue().getID(), ref.getMessageID());
+        link.send(new Frame.Deliver(real.getID(), recalls.get(), lastDelivery, count, needsNewId, origin, encoded));
     }
 
     void onEndOfQueue() {

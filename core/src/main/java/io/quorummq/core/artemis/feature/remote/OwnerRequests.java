@@ -14,6 +14,9 @@ import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 record OwnerRequests(RemoteContext context, OwnerSession client) {
     /** Executes a request and returns its result, which is empty if a query finds nothing. */
     List<String> execute(Frame.Operation operation, List<String> arguments) throws Exception {
+        if (operation == Frame.Operation.MQTT) {
+            return executeMqtt(arguments);
+        }
         var session = client.session();
         var name = SimpleString.of(arguments.get(0));
         switch (operation) {
@@ -44,8 +47,18 @@ record OwnerRequests(RemoteContext context, OwnerSession client) {
                 context.server()
                         .removeAddressInfo(
                                 requireOwn(name), client.connection(), Boolean.parseBoolean(arguments.get(1)));
+            default -> throw new IllegalArgumentException("unexpected operation " + operation);
         }
         return List.of();
+    }
+
+    private List<String> executeMqtt(List<String> arguments) throws Exception {
+        if (!arguments.get(0).isEmpty()) {
+            requireOwn(SimpleString.of(arguments.get(0)));
+        }
+        return context.engine()
+                .part(MqttShards.Owner.class)
+                .execute(arguments.subList(1, arguments.size()), client::session);
     }
 
     private List<String> describeQueue(SimpleString name) throws Exception {

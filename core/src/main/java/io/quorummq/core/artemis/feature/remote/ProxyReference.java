@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class ProxyReference extends MessageReferenceImpl {
     private final Attachment source;
     private final long delivery;
+    private final MqttShards.Origin origin;
     private final int bytes;
     private final AtomicInteger memory;
     private volatile @Nullable Message content;
@@ -23,6 +24,7 @@ final class ProxyReference extends MessageReferenceImpl {
         this.content = message;
         this.source = source;
         this.delivery = frame.delivery();
+        this.origin = frame.origin();
         this.bytes = frame.message().size();
         this.memory = new AtomicInteger(message.getMemoryEstimate());
         // The consumer counts this delivery again, and a browser never counts one.
@@ -34,6 +36,10 @@ final class ProxyReference extends MessageReferenceImpl {
 
     Attachment source() {
         return source;
+    }
+
+    MqttShards.Origin origin() {
+        return origin;
     }
 
     Frame.DeliveryId id() {

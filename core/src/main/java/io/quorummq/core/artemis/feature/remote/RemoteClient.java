@@ -153,6 +153,10 @@ final class RemoteClient {
 
     /** Waits without taking a thread from the engine's pool, which two shards could otherwise exhaust for each other. */
     <T> T block(CompletableFuture<T> result) throws Exception {
+        return block(context, result);
+    }
+
+    static <T> T block(RemoteContext context, CompletableFuture<T> result) throws Exception {
         Callable<T> wait = () -> result.get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         try {
             return !result.isDone() && context.server().getThreadPool() instanceof LazyWakeupThreadPool pool

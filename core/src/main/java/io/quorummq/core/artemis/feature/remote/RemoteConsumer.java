@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import java.util.Objects;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -9,6 +10,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
     private volatile boolean isCreditRevoked;
 
     private volatile boolean hasUnconvertible;
+    private volatile MqttShards.@Nullable Origin origin;
 
     /**
      * The state of the session that creates a consumer.
@@ -102,10 +105,16 @@ public final class RemoteConsumer extends ServerConsumerImpl {
     }
 
     /** Delivers a message that {@link #handle} has accepted, and returns false if it could not be converted. */
-    boolean deliver(MessageReference ref) throws Exception {
+    boolean deliver(ProxyReference ref) throws Exception {
+        origin = ref.origin();
         hasUnconvertible = false;
         proceedDeliver(ref);
         return !hasUnconvertible;
+    }
+
+    /** Returns the origin of the message that is being delivered. */
+    public MqttShards.Origin origin() {
+        return Objects.requireNonNull(origin);
     }
 
     @Override

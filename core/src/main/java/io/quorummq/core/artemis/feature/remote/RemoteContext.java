@@ -10,6 +10,9 @@ import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +33,8 @@ final class RemoteContext {
     private final DeferredResponses responses;
     private final LinkTransport loopback;
     private final AtomicLong numbers = new AtomicLong();
+    private final Set<RemotingConnection> closed =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private volatile @Nullable LinkTransport transport;
     private volatile boolean isStopping;
     private @Nullable CompletableFuture<Void> idsReserved;
@@ -161,6 +166,9 @@ final class RemoteContext {
     /** Closes a client's connection as a failover would. No response that is sent after this call reaches the client. */
     void disconnect(RemotingConnection connection, String reason) {
         var isNews = !isStopping && connection.getTransportConnection().isOpen();
+        if (isNews) {
+            closed.add(connection);
+        }
         connection.getTransportConnection().forceClose();
         if (!isNews) {
             return;
@@ -169,6 +177,11 @@ final class RemoteContext {
         BackgroundTasks.logFailure(
                 new ClientCloser(server).closeConnection(connection, reason),
                 "closing the connection from " + connection.getRemoteAddress());
+    }
+
+    /** Returns whether {@link #disconnect} has closed the connection. */
+    boolean hasClosed(RemotingConnection connection) {
+        return closed.contains(connection);
     }
 
     interface Writes {

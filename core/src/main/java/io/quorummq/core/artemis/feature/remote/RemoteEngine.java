@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.remoting.impl.invm.InVMConnection;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -113,7 +112,7 @@ public final class RemoteEngine implements EnginePart {
             return Optional.empty();
         }
         var connection = user.getRemotingConnection();
-        if (connection instanceof DelegatedLogin || connection instanceof MQTTConnection) {
+        if (connection instanceof DelegatedLogin) {
             return Optional.empty();
         }
         var key = new ClientKey(connection, CredentialSecurityManager.accountOf(user));
@@ -140,7 +139,7 @@ public final class RemoteEngine implements EnginePart {
         return created;
     }
 
-    /** Returns whether clients other than those of MQTT can use the queues of other shards. */
+    /** Returns whether clients can use the queues of other shards. */
     public boolean isEnabled() {
         return context.isEnabled();
     }
@@ -155,6 +154,10 @@ public final class RemoteEngine implements EnginePart {
         var acks = RemoteAcks.find(tx);
         acks.ifPresent(RemoteAcks::prepare);
         return acks.isPresent();
+    }
+
+    public MqttShards mqtt() {
+        return new MqttShards(context, shared.links());
     }
 
     public Branches branches() {

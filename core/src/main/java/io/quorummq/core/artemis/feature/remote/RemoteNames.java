@@ -260,6 +260,30 @@ public final class RemoteNames {
         }
     }
 
+    /** Works like {@link MqttShards#request} for this client, and returns the values of all responses. */
+    public List<String> requestMqtt(List<Integer> shards, SimpleString address, List<String> request) throws Exception {
+        var arguments = MqttShards.arguments(address, request).toArray(String[]::new);
+        var responses = client.await(() -> Futures.allOf(shards.stream()
+                .map(shard -> client.request(shard, Frame.Operation.MQTT, arguments))
+                .toList()));
+        return responses.stream().flatMap(List::stream).toList();
+    }
+
+    /** Repeats an attempt while a shard is unavailable, and closes the connection if that lasts too long. */
+    public void await(Supplier<CompletableFuture<Void>> attempt) throws Exception {
+        client.await(attempt);
+    }
+
+    /** Waits a short time for this shard to forward the messages that it has for an address. */
+    public void awaitEarlierSends(SimpleString address) throws Exception {
+        client.block(client.earlierSends(address));
+    }
+
+    /** Completes when the owners have taken back the messages of the consumers that the client has closed. */
+    public CompletableFuture<Void> whenDetached() {
+        return client.afterDetachments(() -> CompletableFuture.completedFuture(null));
+    }
+
     /** Returns whether another shard has a temporary queue or topic with this name, which this shard does not have. */
     public boolean findTemporary(SimpleString address) throws Exception {
         return replies.find(client, address);

@@ -9,6 +9,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.netty.util.ReferenceCountUtil;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.time.Duration;
@@ -151,12 +152,19 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         var artemis = artemis();
         var deliveries = new MqttDeliveryHandler(server, artemis, writer(), session, protocol);
         var publisher = new MqttPublishHandler(server, artemis, writer(), session, engine.retained(), protocol);
+        var spread = new SpreadSubscriber(server, artemis, protocol, session, engine, deliveries);
         attachment = new SessionAttachment(
-                session, publisher, deliveries, new MqttSubscribeHandler(server, artemis, session, engine));
+                session,
+                publisher,
+                deliveries,
+                new MqttSubscribeHandler(server, artemis, session, engine, spread),
+                spread);
         writer().followWritesOf(session.context());
         artemis.deliverThrough(deliveries);
-        super.act(request.packet());
-        artemis.deferCleanup();
+        spread.resume(() -> {
+            super.act(request.packet());
+            artemis.deferCleanup();
+        });
         if (artemis.connection().getConnected()) {
             deliveries.start();
         } else {
@@ -198,7 +206,9 @@ final class MqttClientHandler extends MQTTProtocolHandler {
                 current.deliveries().resume();
             }
             case UNSUBSCRIBE ->
-                current.subscriber().unsubscribe(packet, super::act).ifPresent(writer()::send);
+                current.subscriber()
+                        .unsubscribe((MqttUnsubscribeMessage) packet, super::act)
+                        .ifPresent(writer()::send);
             case DISCONNECT -> {
                 MqttPacketFields.sessionExpiry(packet).ifPresent(current.session()::expireAfter);
                 if (discardsWill) {
@@ -271,7 +281,12 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         if (current != null && current.session().isAttachedTo(this)) {
             artemis().stop();
             current.deliveries().discardWaiting();
-            engine.sessions().disconnected(current.session(), discardsWill ? null : current.publisher());
+            current.spread().disconnected();
+            engine.sessions()
+                    .disconnected(
+                            current.session(),
+                            discardsWill ? null : current.publisher(),
+                            !hasDisconnected && current.spread().wasInterrupted());
         }
     }
 
@@ -295,5 +310,6 @@ final class MqttClientHandler extends MQTTProtocolHandler {
             MqttClientSession session,
             MqttPublishHandler publisher,
             MqttDeliveryHandler deliveries,
-            MqttSubscribeHandler subscriber) {}
+            MqttSubscribeHandler subscriber,
+            SpreadSubscriber spread) {}
 }

@@ -2,7 +2,11 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +39,16 @@ final class MqttClientSession {
 
     @Nullable
     MqttClientHandler connection;
+
+    /** Completes when the other shards have settled or taken back the messages of the previous connection. */
+    CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
+    /** The filters whose queues on other shards must be deleted before this session, which has expired, can end. */
+    final Set<String> abandoned = new HashSet<>();
+
+    /** The current attempt to delete those queues. */
+    @Nullable
+    CompletableFuture<Void> deletion;
 
     /** The publisher of the connection that registered the pending will. */
     @Nullable
@@ -81,6 +95,21 @@ final class MqttClientSession {
 
     void expireAfter(Duration interval) {
         state = Objects.requireNonNull(state).withExpiry(interval);
+    }
+
+    /** Runs an action when the session's earlier writes have succeeded or failed. */
+    void afterWrites(Runnable action) {
+        context.executeOnCompletion(new IOCallback() {
+            @Override
+            public void done() {
+                action.run();
+            }
+
+            @Override
+            public void onError(int code, String message) {
+                action.run();
+            }
+        });
     }
 
     /** Runs a step while holding the lock, in the operation context of this session. */

@@ -6,6 +6,8 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.quorummq.core.artemis.feature.remote.MqttShards;
+import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Sends the messages of one connection's subscriptions, and handles their acknowledgements. Each packet gets its id from
  * the {@link OutgoingPackets} of the session, so Artemis stores none of its own.
  */
-final class MqttDeliveryHandler extends MQTTSessionCallback {
+final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShards.Subscriber {
     private static final Logger LOG = LoggerFactory.getLogger(MqttDeliveryHandler.class);
 
     /** The maximum size of the messages that are waiting for journal writes before they are sent. */
@@ -116,6 +118,12 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
                 && (ref == null || !ref.isDurable() || session.outgoing().inFlight() < inFlightMax());
     }
 
+    /** Leaves the other messages to the other subscribers of a queue. One is always needed, because it may have QoS 0. */
+    @Override
+    public int window() {
+        return Math.max(1, inFlightMax() - session.outgoing().inFlight());
+    }
+
     private int inFlightMax() {
         var ofClient = artemis.connection().getReceiveMaximum();
         var max = ofClient > 0 ? ofClient : defaultInFlightMax;
@@ -142,13 +150,12 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
             // MQTT treats a message that exceeds the client's maximum packet size as delivered.
             var isDelivered = packet == null || packet.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE;
             if (packet != null) {
-                var delivery = new OutgoingPackets.Delivery(
-                        consumer, consumer.getQueue().getID(), ref.getMessageID());
+                var delivery = new OutgoingPackets.Delivery(consumer, ref.getMessageID(), keyOf(ref, consumer));
                 waiting.add(new PendingPublish(MqttMetadata.addTo(packet, ref.getMessage(), artemis), delivery));
                 sendWaiting();
             }
             if (isDelivered) {
-                consumer.individualAcknowledge(null, ref.getMessageID());
+                acknowledgeUnconfirmed(ref, consumer);
             }
         } catch (Exception e) {
             LOG.warn(
@@ -158,6 +165,28 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
                     e);
         }
         return 1;
+    }
+
+    private static OutgoingPackets.MessageKey keyOf(MessageReference ref, ServerConsumer consumer) {
+        if (consumer instanceof RemoteConsumer remote) {
+            var origin = remote.origin();
+            return new OutgoingPackets.MessageKey(origin.queueId(), origin.messageId());
+        }
+        return new OutgoingPackets.MessageKey(consumer.getQueue().getID(), ref.getMessageID());
+    }
+
+    /** Another shard's response is awaited in the thread's operation context, which must not be that of another client. */
+    private void acknowledgeUnconfirmed(MessageReference ref, ServerConsumer consumer) throws Exception {
+        if (!(consumer instanceof RemoteConsumer)) {
+            consumer.individualAcknowledge(null, ref.getMessageID());
+            return;
+        }
+        storage.setContext(artemis.session().getSessionContext());
+        try {
+            consumer.individualAcknowledge(null, ref.getMessageID());
+        } finally {
+            storage.clearContext();
+        }
     }
 
     /** Returns the subscription for which the consumer was created, or null if it has just ended. */
@@ -232,10 +261,19 @@ final class MqttDeliveryHandler extends MQTTSessionCallback {
                 sendRelease(packetId);
             }
         } else if (Byte.toUnsignedInt(reasonCode) >= Byte.toUnsignedInt(MQTTReasonCodes.UNSPECIFIED_ERROR)) {
-            finish(acknowledge(delivery.get()), packetId);
+            var tx = acknowledge(delivery.get());
+            if (delivery.get().consumer() instanceof RemoteConsumer) {
+                tx.commit(); // The id is free even if the other shard fails.
+                tx = new TransactionImpl(storage);
+            }
+            finish(tx, packetId);
         } else {
             var tx = acknowledge(delivery.get());
-            session.outgoing().release(tx, packetId);
+            if (delivery.get().consumer() instanceof RemoteConsumer) {
+                session.outgoing().releaseUnlessRolledBack(tx, packetId);
+            } else {
+                session.outgoing().release(tx, packetId);
+            }
             tx.commit();
             sendRelease(packetId);
         }

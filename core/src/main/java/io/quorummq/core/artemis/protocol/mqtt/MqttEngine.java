@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.feature.outbox.MessageRetainer;
+import io.quorummq.core.artemis.feature.remote.MqttShards;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -11,6 +13,7 @@ import io.quorummq.core.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -19,12 +22,13 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the engine that keeps the state of MQTT clients, and installs the protocol handler that uses it. */
-public final class MqttEngine implements MessageRetainer {
+public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
     /** The divisor for the share of client state memory that disconnected sessions without subscriptions may use. */
     private static final int IDLE_SESSIONS_DIVISOR = 8;
 
@@ -32,6 +36,8 @@ public final class MqttEngine implements MessageRetainer {
     private final MqttSessionJournal journal;
     private final SubscriptionStore subscriptions;
     private final RetainedMessages retained;
+    private final SubscriptionQueues queues;
+    private final SpreadSubscriptions spread;
     private final MqttSessionRegistry sessions;
     private final RejectionLog refusals;
     private final TextLimits texts;
@@ -56,11 +62,13 @@ public final class MqttEngine implements MessageRetainer {
         this.journal = new MqttSessionJournal(server, context.level());
         this.subscriptions = new SubscriptionStore(server);
         this.retained = new RetainedMessages(server, security.owners());
+        this.queues = new SubscriptionQueues(server, subscriptions, retained);
+        this.spread = new SpreadSubscriptions(subscriptions, security.owners(), () -> context.part(RemoteEngine.class));
         this.sessions = new MqttSessionRegistry(
                 server,
                 journal,
-                subscriptions,
-                new MqttSessionOwnershipPolicy(subscriptions, security, credentials),
+                spread,
+                new MqttSessionOwnershipPolicy(subscriptions, spread, security, credentials),
                 new WillPublisher(server, security, retained, refusals),
                 context.clock(),
                 context.budget().bytes(MemoryBudget.Share.CLIENT_STATE) / IDLE_SESSIONS_DIVISOR);
@@ -97,9 +105,20 @@ public final class MqttEngine implements MessageRetainer {
         }
     }
 
-    /** Returns whether the queue belongs to a shared subscription that an MQTT session, connected or not, still has. */
-    public boolean isSharedSubscription(SimpleString queue) {
-        return subscriptions.isShared(queue.toString());
+    /**
+     * Returns whether Artemis must not delete the queue of a client's subscription, because an MQTT session, connected or not,
+     * still shares it, or because other shards are involved.
+     */
+    public boolean keepsQueue(String clientId, SimpleString queue) {
+        return subscriptions.isShared(queue.toString())
+                || subscriptions.spreadFilters(clientId).stream()
+                        .anyMatch(filter ->
+                                subscriptions.queueName(clientId, filter).equals(queue));
+    }
+
+    @Override
+    public List<String> execute(List<String> request, Callable<ServerSession> client) throws Exception {
+        return queues.execute(request, client);
     }
 
     @Override
@@ -118,6 +137,14 @@ public final class MqttEngine implements MessageRetainer {
 
     SubscriptionStore subscriptions() {
         return subscriptions;
+    }
+
+    SubscriptionQueues queues() {
+        return queues;
+    }
+
+    SpreadSubscriptions spread() {
+        return spread;
     }
 
     RetainedMessages retained() {

@@ -5,6 +5,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -156,8 +157,9 @@ final class MqttPublishHandler {
         } else if (server.getAddressSettingsRepository()
                 .getMatch(address.toString())
                 .isAutoCreateAddresses()) {
-            // An address of another shard is reported as existing, and its owner creates it.
-            if (!sender.executeAddressQuery(address).isExists()) {
+            // The owner creates an address of another shard, and may be unavailable now.
+            if (!CredentialSecurityManager.of(server).owners().isRemote(address.toString())
+                    && !sender.executeAddressQuery(address).isExists()) {
                 sender.createAddress(address, RoutingType.MULTICAST, true);
             }
             message.setRoutingType(RoutingType.MULTICAST);

@@ -9,7 +9,10 @@ import org.apache.activemq.artemis.core.security.CheckType;
 
 /** Decides which credential may use an MQTT session, whether to resume it, take over its connection or discard it. */
 record MqttSessionOwnershipPolicy(
-        SubscriptionStore subscriptions, CredentialSecurityManager security, Credentials credentials) {
+        SubscriptionStore subscriptions,
+        SpreadSubscriptions spread,
+        CredentialSecurityManager security,
+        Credentials credentials) {
     /**
      * Returns whether the user may use the session. A session that was stored without an owner, or whose owner has been
      * removed, passes to the first credential that may consume its messages.
@@ -19,10 +22,17 @@ record MqttSessionOwnershipPolicy(
         if (owner != null && credentials.find(owner).isPresent()) {
             return owner.equals(user);
         }
-        return subscriptions.filters(session.clientId()).stream()
-                .flatMap(filter -> subscriptions.queue(session.clientId(), filter).stream())
-                .allMatch(queue -> SimpleString.of(ExternalAccount.nameIn(user)).equals(queue.getUser())
-                        || security.missingPermission(user, queue.getAddress(), CheckType.CONSUME)
-                                .isEmpty());
+        var filters = subscriptions.filters(session.clientId());
+        var mayConsumeElsewhere = filters.stream()
+                .filter(spread::includes)
+                .allMatch(filter -> security.missingPermission(user, subscriptions.address(filter), CheckType.CONSUME)
+                        .isEmpty());
+        return mayConsumeElsewhere
+                && filters.stream()
+                        .flatMap(filter -> subscriptions.queue(session.clientId(), filter).stream())
+                        .allMatch(queue ->
+                                SimpleString.of(ExternalAccount.nameIn(user)).equals(queue.getUser())
+                                        || security.missingPermission(user, queue.getAddress(), CheckType.CONSUME)
+                                                .isEmpty());
     }
 }

@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -35,6 +37,7 @@ final class MqttSessionRegistry {
     private final ActiveMQServer server;
     private final MqttSessionJournal journal;
     private final SubscriptionStore subscriptions;
+    private final SpreadSubscriptions spread;
     private final MqttSessionOwnershipPolicy ownership;
     private final WillPublisher wills;
     private final InstantSource clock;
@@ -49,14 +52,15 @@ final class MqttSessionRegistry {
     MqttSessionRegistry(
             ActiveMQServer server,
             MqttSessionJournal journal,
-            SubscriptionStore subscriptions,
+            SpreadSubscriptions spread,
             MqttSessionOwnershipPolicy ownership,
             WillPublisher wills,
             InstantSource clock,
             long idleBytesMax) {
         this.server = server;
         this.journal = journal;
-        this.subscriptions = subscriptions;
+        this.subscriptions = spread.store();
+        this.spread = spread;
         this.ownership = ownership;
         this.wills = wills;
         this.clock = clock;
@@ -132,7 +136,7 @@ final class MqttSessionRegistry {
 
     /** Ends the previous connection, and the previous session unless it is resumed. */
     private void release(MqttClientSession session, ConnectRequest request, boolean mayTakeOver) throws Exception {
-        if (session.state != null && !ownership.allows(request.user(), session)) {
+        if (session.state != null && session.abandoned.isEmpty() && !ownership.allows(request.user(), session)) {
             throw new PacketRejectedException(
                     MQTTReasonCodes.CLIENT_IDENTIFIER_NOT_VALID, describe(session) + " belongs to another user");
         }
@@ -145,6 +149,7 @@ final class MqttSessionRegistry {
             }
             previous.takeOver();
         }
+        await(session.released);
         var now = clock.millis();
         var state = session.state;
         if (state == null) {
@@ -156,8 +161,18 @@ final class MqttSessionRegistry {
         }
         if (ends) {
             end(session);
+            while (session.deletion != null) {
+                await(session.deletion);
+                end(session);
+            }
         } else {
             requireLocalTopics(session, request.user());
+        }
+    }
+
+    private void await(CompletableFuture<Void> otherShards) throws Exception {
+        if (!otherShards.isDone() || otherShards.isCompletedExceptionally()) {
+            spread.shards().block(otherShards);
         }
     }
 
@@ -165,7 +180,9 @@ final class MqttSessionRegistry {
     private void requireLocalTopics(MqttClientSession session, String user) throws Exception {
         try {
             for (var filter : subscriptions.filters(session.clientId())) {
-                CredentialSecurityManager.of(server).requireLocal(user, subscriptions.address(filter));
+                if (!spread.includes(filter)) {
+                    CredentialSecurityManager.of(server).requireLocal(user, subscriptions.address(filter));
+                }
             }
         } catch (WrongShardException e) {
             throw new PacketRejectedException(
@@ -209,10 +226,14 @@ final class MqttSessionRegistry {
      * Records that the connection has closed. The caller must hold the session's lock.
      *
      * @param willPublisher the publisher for the will, or null if the client has discarded its will
+     * @param isFailover whether another shard was the cause, so that the client has as long to return as in a failover
      */
-    void disconnected(MqttClientSession session, @Nullable MqttPublishHandler willPublisher) throws Exception {
+    void disconnected(MqttClientSession session, @Nullable MqttPublishHandler willPublisher, boolean isFailover)
+            throws Exception {
         var now = clock.millis();
-        var state = Objects.requireNonNull(session.state).withDisconnectedAt(now);
+        var connected = Objects.requireNonNull(session.state);
+        var state = connected.withDisconnectedAt(
+                isFailover ? now + connected.silenceMax().toMillis() : now);
         session.state = willPublisher == null ? state.withoutWill() : state;
         session.connection = null;
         session.willPublisher = state.will() == null ? null : willPublisher;
@@ -245,8 +266,14 @@ final class MqttSessionRegistry {
         }
     }
 
-    /** Ends a session. Its record is deleted last, so that the next leader finishes the cleanup after a crash. */
+    /**
+     * Ends a session. Its record is deleted last, so that the next leader finishes the cleanup after a crash. While it has queues
+     * on other shards, it only expires, and a later call ends it.
+     */
     private void end(MqttClientSession session) throws Exception {
+        if (!deleteSpreadQueues(session)) {
+            return;
+        }
         subscriptions.delete(session.clientId(), session.isInSubscriptionStore);
         session.isInSubscriptionStore = false;
         session.hasSubscriptions = false;
@@ -257,6 +284,38 @@ final class MqttSessionRegistry {
         journal.delete(tx, session.recordId);
         session.recordId = MqttSessionJournal.NO_RECORD;
         tx.commit();
+    }
+
+    /** Returns whether the queues on other shards are gone, and otherwise makes sure that their deletion is under way. */
+    private boolean deleteSpreadQueues(MqttClientSession session) throws Exception {
+        var attempt = session.deletion;
+        if (attempt == null) {
+            for (var filter : subscriptions.filters(session.clientId())) {
+                if (spread.includes(filter)) {
+                    session.abandoned.add(filter);
+                    subscriptions.removeSpread(session.clientId(), filter);
+                }
+            }
+            if (session.abandoned.isEmpty()) {
+                return true;
+            }
+            session.state = Objects.requireNonNull(session.state)
+                    .withoutWill()
+                    .withExpiry(Duration.ZERO)
+                    .withDisconnectedAt(0);
+            journal.save(session);
+            session.released =
+                    CompletableFuture.allOf(session.released, spread.shards().confirmLeadership());
+        } else if (!attempt.isDone()) {
+            return false;
+        } else if (!attempt.isCompletedExceptionally()) {
+            session.abandoned.clear();
+            session.deletion = null;
+            return true;
+        }
+        var filters = List.copyOf(session.abandoned);
+        session.deletion = session.released.thenCompose(released -> spread.delete(session.clientId(), filters));
+        return false;
     }
 
     /** Removes the session if it has ended. The caller must hold the session's lock. */

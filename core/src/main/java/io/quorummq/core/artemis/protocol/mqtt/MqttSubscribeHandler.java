@@ -5,6 +5,7 @@ import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
 import io.netty.handler.codec.mqtt.MqttSubAckPayload;
@@ -13,19 +14,18 @@ import io.netty.handler.codec.mqtt.MqttSubscribePayload;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.WrongShardException;
-import io.quorummq.core.credential.ExternalAccount;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,14 +38,20 @@ final class MqttSubscribeHandler {
     private final MqttSessionAccessor artemis;
     private final MqttClientSession session;
     private final MqttEngine engine;
+    private final SpreadSubscriber spread;
     private @Nullable MqttMessage response;
 
     MqttSubscribeHandler(
-            ActiveMQServer server, MqttSessionAccessor artemis, MqttClientSession session, MqttEngine engine) {
+            ActiveMQServer server,
+            MqttSessionAccessor artemis,
+            MqttClientSession session,
+            MqttEngine engine,
+            SpreadSubscriber spread) {
         this.server = server;
         this.artemis = artemis;
         this.session = session;
         this.engine = engine;
+        this.spread = spread;
     }
 
     /** Captures the SUBACK or UNSUBACK that Artemis produces. */
@@ -82,8 +88,11 @@ final class MqttSubscribeHandler {
         var isNew = artemis.state().getSubscriptionItem(filter) == null;
         var name = store.queueName(session.clientId(), filter);
         var existing = server.locateQueue(name);
+        var isSpread = engine.spread().includes(filter);
         try {
-            CredentialSecurityManager.of(server).requireLocal(session.owner(), store.address(filter));
+            if (!isSpread) {
+                CredentialSecurityManager.of(server).requireLocal(session.owner(), store.address(filter));
+            }
         } catch (WrongShardException alreadyLogged) {
             return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
         }
@@ -91,14 +100,11 @@ final class MqttSubscribeHandler {
                 || !engine.texts().allowsName(name, artemis.connection())) {
             return rejection(MQTTReasonCodes.TOPIC_FILTER_INVALID);
         }
-        if (existing != null && isNew && isForeign(existing, filter)) {
-            engine.refusals()
-                    .add(
-                            session.owner(),
-                            artemis.connection().getRemoteAddress(),
-                            () -> "the subscription to " + filter + " needs the queue name " + name
-                                    + ", which is in use. Choose another client id or share name");
-            return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
+        if (isSpread) {
+            return subscribeSpread(subscription, packet, isNew);
+        }
+        if (existing != null && isNew && engine.queues().isForeign(existing, filter, session.owner())) {
+            return rejectQueueName(filter);
         }
         store.trackFilter(filter);
         var result = delegateToArtemis(artemisHandler, withoutRetained(subscription, packet))
@@ -112,30 +118,37 @@ final class MqttSubscribeHandler {
         return result;
     }
 
-    private Optional<Integer> rejection(byte reasonCode) {
-        return Optional.of(Byte.toUnsignedInt(artemis.isMqtt5() ? reasonCode : MQTTReasonCodes.UNSPECIFIED_ERROR));
+    private Optional<Integer> subscribeSpread(
+            MqttTopicSubscription subscription, MqttSubscribeMessage packet, boolean isNew) throws Exception {
+        var id = MQTTUtil.getProperty(
+                Integer.class,
+                packet.idAndPropertiesVariableHeader().properties(),
+                MqttPropertyType.SUBSCRIPTION_IDENTIFIER);
+        try {
+            return spread.subscribe(subscription, id, wantsRetained(subscription, isNew))
+                    ? Optional.of(subscription.qualityOfService().value())
+                    : rejectQueueName(subscription.topicFilter());
+        } catch (ActiveMQSecurityException alreadyLogged) {
+            return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
+        } finally {
+            // A later filter of the packet may fail, and the next leader must know of the queue in order to delete it.
+            store();
+        }
     }
 
-    /**
-     * Returns whether an existing queue belongs to something other than this subscription. Artemis names a queue after
-     * the client id or share name and the topic, and would use any queue with that name.
-     */
-    private boolean isForeign(Queue queue, String filter) {
-        var store = engine.subscriptions();
-        if (!queue.getAddress().equals(store.address(filter))) {
-            return true;
-        }
-        if (queue.isConfigurationManaged()) {
-            return false;
-        }
-        if (MQTTUtil.isSharedSubscription(filter)) {
-            var parts = MQTTUtil.decomposeSharedSubscriptionTopicFilter(filter);
-            return store.has(parts.getA(), parts.getB());
-        }
-        var creator = queue.getUser();
-        var owner = ExternalAccount.nameIn(Objects.toString(session.owner(), ""));
-        return (creator != null && !creator.toString().equals(owner))
-                || store.isShared(queue.getName().toString());
+    private Optional<Integer> rejectQueueName(String filter) {
+        var name = engine.subscriptions().queueName(session.clientId(), filter);
+        engine.refusals()
+                .add(
+                        session.owner(),
+                        artemis.connection().getRemoteAddress(),
+                        () -> "the subscription to " + filter + " needs the queue name " + name
+                                + ", which is in use. Choose another client id or share name");
+        return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
+    }
+
+    private Optional<Integer> rejection(byte reasonCode) {
+        return Optional.of(Byte.toUnsignedInt(artemis.isMqtt5() ? reasonCode : MQTTReasonCodes.UNSPECIFIED_ERROR));
     }
 
     /**
@@ -179,10 +192,12 @@ final class MqttSubscribeHandler {
     }
 
     /** Handles UNSUBSCRIBE and returns the UNSUBACK, or empty if Artemis has closed the connection. */
-    Optional<MqttMessage> unsubscribe(MqttMessage packet, Consumer<MqttMessage> artemisHandler) throws Exception {
+    Optional<MqttMessage> unsubscribe(MqttUnsubscribeMessage packet, Consumer<MqttMessage> artemisHandler)
+            throws Exception {
         // Stop deliveries first. Closing a consumer during a QoS 0 delivery would block both for 30 seconds.
         artemis.serverSession().stop();
-        var result = delegateToArtemis(artemisHandler, packet);
+        spread.unsubscribe(packet.payload().topics(), () -> delegateToArtemis(artemisHandler, packet));
+        var result = Optional.ofNullable(response);
         artemis.serverSession().start();
         store();
         return result;
@@ -196,10 +211,13 @@ final class MqttSubscribeHandler {
 
     /**
      * Stores the subscriptions. This is skipped for an MQTT 3 session that ends with its connection, because its queues
-     * are not durable.
+     * are not durable, unless one is on another shard and so survives a failover of this one.
      */
     private void store() throws Exception {
-        if (artemis.isMqtt5() || session.isPersistent()) {
+        if (artemis.isMqtt5()
+                || session.isPersistent()
+                || session.isInSubscriptionStore
+                || !engine.subscriptions().spreadFilters(session.clientId()).isEmpty()) {
             engine.sessions().storeSubscriptions(session, artemis.state());
         }
     }

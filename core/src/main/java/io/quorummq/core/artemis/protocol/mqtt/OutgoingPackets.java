@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +75,7 @@ final class OutgoingPackets {
      * @return the packet header, or empty if too many exchanges are unfinished
      */
     synchronized Optional<Header> send(Delivery delivery, MqttQoS qos, int inFlightMax) throws Exception {
-        var key = new MessageKey(delivery.queueId(), delivery.messageId());
+        var key = delivery.key();
         var exchange = byMessage.get(key);
         var isRepeated = exchange != null;
         if (exchange == null || exchange.delivery == null) {
@@ -145,6 +146,31 @@ final class OutgoingPackets {
         byMessage.remove(exchange.message);
     }
 
+    /**
+     * Works like {@link #release} for a message of another shard. If that shard fails, the transaction is rolled back and the
+     * connection is closed, and the message must be resent with the same id.
+     */
+    synchronized void releaseUnlessRolledBack(Transaction tx, int packetId) throws Exception {
+        var exchange = Objects.requireNonNull(byPacketId.get(packetId));
+        var sentRecordId = exchange.recordId;
+        release(tx, packetId);
+        tx.addOperation(new TransactionOperationAbstract() {
+            @Override
+            public void afterRollback(Transaction rolledBack) {
+                revert(exchange, sentRecordId);
+            }
+        });
+    }
+
+    private synchronized void revert(Exchange exchange, long sentRecordId) {
+        if (exchange.equals(byPacketId.get(exchange.packetId))) {
+            exchange.recordId = sentRecordId;
+            exchange.isReleased = false;
+            count(exchange, -1);
+            byMessage.put(exchange.message, exchange);
+        }
+    }
+
     /** Ends an exchange that is in flight. */
     synchronized void finish(Transaction tx, int packetId) throws Exception {
         var exchange = Objects.requireNonNull(byPacketId.remove(packetId));
@@ -195,13 +221,14 @@ final class OutgoingPackets {
         }
     }
 
-    /** A message that a consumer of the current connection holds. */
-    record Delivery(ServerConsumer consumer, long queueId, long messageId) {}
+    /** A message that a consumer of the current connection holds under the given id. */
+    record Delivery(ServerConsumer consumer, long messageId, MessageKey key) {}
 
     /** The fields of a PUBLISH packet that identify its exchange. */
     record Header(int packetId, MqttQoS qos, boolean isRepeated) {}
 
-    private record MessageKey(long queueId, long messageId) {}
+    /** Identifies a message in every delivery. */
+    record MessageKey(long queueId, long messageId) {}
 
     private static final class Exchange {
         final int packetId;

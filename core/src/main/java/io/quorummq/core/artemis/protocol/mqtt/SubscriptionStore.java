@@ -2,10 +2,13 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.core.io.IOCallback;
@@ -41,6 +44,12 @@ final class SubscriptionStore {
     /** Avoids searching all sessions on brokers that have no shared subscriptions. */
     private volatile boolean hasSeenShared;
 
+    /**
+     * The filters of each client id's {@link SpreadSubscriptions}, once it has connected to this leader. Artemis' state lacks them
+     * during CONNECT, and loses them before their queues are deleted.
+     */
+    private final Map<String, Set<String>> spread = new ConcurrentHashMap<>();
+
     SubscriptionStore(ActiveMQServer server) {
         this.server = server;
     }
@@ -57,7 +66,29 @@ final class SubscriptionStore {
 
     /** Returns a copy of Artemis' session states, keyed by client id. */
     Map<String, MQTTSessionState> all() {
-        return states().getSessionStates();
+        var loaded = states;
+        return loaded == null ? Map.of() : loaded.getSessionStates();
+    }
+
+    MQTTSessionState state(String clientId) throws Exception {
+        return states().getSessionState(clientId);
+    }
+
+    Set<String> spreadFilters(String clientId) {
+        return spread.getOrDefault(clientId, Set.of());
+    }
+
+    /** Records a filter whose queue Artemis must not delete. The caller must hold the session's lock. */
+    void addSpread(String clientId, String filter) {
+        trackFilter(filter);
+        spread.computeIfAbsent(clientId, first -> ConcurrentHashMap.newKeySet()).add(filter);
+    }
+
+    /** Removes a subscription from the session, but not from the stored state. The caller must hold the session's lock. */
+    void removeSpread(String clientId, String filter) throws Exception {
+        state(clientId).removeSubscription(filter);
+        spread.computeIfPresent(
+                clientId, (same, filters) -> filters.remove(filter) && filters.isEmpty() ? null : filters);
     }
 
     /** Makes Artemis report the session as present, and keep it if the connection fails before CONNACK. */
@@ -78,14 +109,19 @@ final class SubscriptionStore {
 
     boolean has(String clientId, String filter) {
         var state = all().get(clientId);
-        return state != null && state.getSubscriptionItem(filter) != null;
+        return (state != null && state.getSubscriptionItem(filter) != null)
+                || spreadFilters(clientId).contains(filter);
     }
 
     /** Returns whether any session has a shared subscription that uses this queue. */
     boolean isShared(String queue) {
         return hasSeenShared
-                && all().values().stream()
-                        .flatMap(state -> state.getSubscriptionsPlusID().keySet().stream())
+                && Stream.concat(
+                                all().values().stream()
+                                        .map(state ->
+                                                state.getSubscriptionsPlusID().keySet()),
+                                spread.values().stream())
+                        .flatMap(Set::stream)
                         .anyMatch(filter -> MQTTUtil.isSharedSubscription(filter)
                                 && queueName("", filter).toString().equals(queue));
     }
@@ -99,7 +135,9 @@ final class SubscriptionStore {
 
     /** Returns the topic filters of an existing session. */
     Set<String> filters(String clientId) throws Exception {
-        return states().getSessionState(clientId).getSubscriptionsPlusID().keySet();
+        var filters = new HashSet<>(state(clientId).getSubscriptionsPlusID().keySet());
+        filters.addAll(spreadFilters(clientId));
+        return filters;
     }
 
     /** Returns the queue that was created for this subscription. */

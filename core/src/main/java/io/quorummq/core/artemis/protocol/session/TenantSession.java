@@ -323,8 +323,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public void deleteQueue(SimpleString name, boolean enforceSecurity) throws Exception {
         // Artemis deletes a shared MQTT subscription with its last consumer, even though other subscribers may be
-        // offline.
-        if (remotingConnection instanceof MQTTConnection && admission.mqtt().isSharedSubscription(name)) {
+        // offline. It also knows nothing of the other shards.
+        if (remotingConnection instanceof MQTTConnection
+                && admission.mqtt().keepsQueue(remotingConnection.getClientID(), name)) {
             return;
         }
         var own = queueRules.requireVisibleQueue(usage.isOpenWire() ? names.withoutClientIdPrefix(name) : name);

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
+import io.quorummq.core.artemis.protocol.mqtt.SubscriptionQueues.Request;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.reader.MessageUtil;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates one connection's consumers for {@link SpreadSubscriptions}. The methods wait for other shards. They run on the engine's
+ * pool, like all processing of MQTT packets, and need the session's lock.
+ */
+final class SpreadSubscriber {
+    private final ActiveMQServer server;
+    private final MqttSessionAccessor artemis;
+    private final MQTTProtocolManager protocol;
+    private final MqttClientSession session;
+    private final MqttEngine engine;
+    private final MqttDeliveryHandler deliveries;
+    private final SubscriptionStore store;
+    private final SpreadSubscriptions spread;
+    private @Nullable RemoteNames names;
+
+    SpreadSubscriber(
+            ActiveMQServer server,
+            MqttSessionAccessor artemis,
+            MQTTProtocolManager protocol,
+            MqttClientSession session,
+            MqttEngine engine,
+            MqttDeliveryHandler deliveries) {
+        this.server = server;
+        this.artemis = artemis;
+        this.protocol = protocol;
+        this.session = session;
+        this.engine = engine;
+        this.deliveries = deliveries;
+        this.store = engine.subscriptions();
+        this.spread = engine.spread();
+    }
+
+    /** Lets Artemis process CONNECT without seeing the subscriptions for which it would look for a queue on this shard. */
+    void resume(Runnable connect) throws Exception {
+        if (!session.hasSubscriptions) {
+            connect.run();
+            return;
+        }
+        var state = store.state(session.clientId());
+        var hidden = state.getSubscriptionItems().stream()
+                .filter(item -> spread.includes(item.getSubscription().topicFilter()))
+                .toList();
+        for (var item : hidden) {
+            store.addSpread(session.clientId(), item.getSubscription().topicFilter());
+            state.removeSubscription(item.getSubscription().topicFilter());
+        }
+        try {
+            connect.run();
+        } finally {
+            hidden.forEach(state::addSubscription);
+        }
+        for (var item : hidden) {
+            if (artemis.connection().getConnected()) {
+                consume(item, open(item.getSubscription().topicFilter()));
+            }
+        }
+    }
+
+    /** Adds or replaces a subscription. Returns false if the name of its queue belongs to something else. */
+    boolean subscribe(MqttTopicSubscription subscription, @Nullable Integer id, boolean wantsRetained)
+            throws Exception {
+        var filter = subscription.topicFilter();
+        names().awaitEarlierSends(store.address(filter));
+        var item = artemis.state().getSubscriptionItem(filter);
+        String queue;
+        if (item == null) {
+            var found = spread.check(names(), session, filter);
+            if (found.contains(SubscriptionQueues.FOREIGN)) {
+                return false;
+            }
+            queue = add(SubscriptionItem.of(subscription, id), found.isEmpty());
+        } else {
+            queue = open(filter);
+            var wasNoLocal = item.getSubscription().option().isNoLocal();
+            item.update(subscription, id);
+            if (wasNoLocal != subscription.option().isNoLocal()) {
+                consume(item, queue);
+            }
+        }
+        if (wantsRetained) {
+            spread.ask(names(), Request.SEND_RETAINED, session, filter, queue);
+        }
+        return true;
+    }
+
+    private String add(SubscriptionItem item, boolean isNewQueue) throws Exception {
+        var filter = item.getSubscription().topicFilter();
+        store.addSpread(session.clientId(), filter);
+        try {
+            var queue = open(filter);
+            consume(item, queue);
+            artemis.state().addSubscription(item);
+            return queue;
+        } catch (Exception e) {
+            store.removeSpread(session.clientId(), filter);
+            if (isNewQueue) {
+                deleteQueues(List.of(item));
+            }
+            throw e;
+        }
+    }
+
+    private String open(String filter) throws Exception {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
+        var address = store.address(filter);
+        var selector = address.startsWith(wildcards.getSingleWord()) || address.startsWith(wildcards.getAnyWords())
+                ? protocol.getMessageFilterNoDollar()
+                : protocol.getMessageFilter();
+        var isDurable = artemis.isMqtt5() || session.isPersistent();
+        return spread.ask(names(), Request.OPEN, session, filter, Boolean.toString(isDurable), selector.toString())
+                .get(0);
+    }
+
+    private void consume(SubscriptionItem item, String queue) throws Exception {
+        var subscription = item.getSubscription();
+        var selector = subscription.option().isNoLocal()
+                ? MessageUtil.CONNECTION_ID_PROPERTY_NAME + " <> '"
+                        + session.clientId().replace("'", "''") + "'"
+                : null;
+        if (item.getConsumer() != null) {
+            item.getConsumer().setStarted(false);
+            item.getConsumer().close(false);
+        }
+        // The qualified name spares a search of the shards that do not have the topic.
+        var consumer = artemis.serverSession()
+                .createConsumer(
+                        server.getStorageManager().generateID(),
+                        CompositeAddress.toFullyQualified(
+                                store.address(subscription.topicFilter()), SimpleString.of(queue)),
+                        SimpleString.of(selector),
+                        false,
+                        false,
+                        -1);
+        consumer.setProtocolData(deliveries);
+        item.setConsumer(consumer);
+        consumer.setStarted(true);
+    }
+
+    /** Lets Artemis process UNSUBSCRIBE, and then deletes the queues that it cannot reach. */
+    void unsubscribe(List<String> filters, Runnable unsubscribe) throws Exception {
+        var items = filters.stream()
+                .filter(spread::includes)
+                .flatMap(filter -> Stream.ofNullable(artemis.state().getSubscriptionItem(filter)))
+                .toList();
+        items.forEach(item ->
+                store.addSpread(session.clientId(), item.getSubscription().topicFilter()));
+        unsubscribe.run();
+        if (!items.isEmpty()) {
+            deleteQueues(items);
+        }
+    }
+
+    /** If a queue cannot be deleted, the session keeps the subscription, so that nothing is left behind when it ends. */
+    private void deleteQueues(List<SubscriptionItem> items) throws Exception {
+        var filters =
+                items.stream().map(item -> item.getSubscription().topicFilter()).toList();
+        for (var filter : filters) {
+            store.removeSpread(session.clientId(), filter);
+        }
+        try {
+            var confirmed = spread.shards().confirmLeadership();
+            names().await(() -> confirmed.thenCompose(isLeader -> spread.delete(session.clientId(), filters)));
+        } catch (Exception e) {
+            filters.forEach(filter -> store.addSpread(session.clientId(), filter));
+            items.forEach(item -> artemis.state().addSubscription(item.setConsumer(null)));
+            engine.sessions().storeSubscriptions(session, artemis.state());
+            throw e;
+        }
+    }
+
+    private RemoteNames names() {
+        if (names == null) {
+            names = spread.namesOf(artemis.serverSession());
+        }
+        return names;
+    }
+
+    /** Makes the session's next connection wait until the owners have settled or taken back this one's messages. */
+    void disconnected() {
+        if (names != null) {
+            var written = new CompletableFuture<Void>();
+            session.afterWrites(() -> written.complete(null));
+            session.released = CompletableFuture.allOf(names.whenDetached(), written);
+        }
+    }
+
+    /** Returns whether the broker has closed the connection because of another shard. */
+    boolean wasInterrupted() {
+        return names != null && spread.shards().hasClosed(artemis.connection());
+    }
+}

@@ -18,7 +18,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Runs one of the tests of core and AMQP clients again in {@link RemoteMode}. The seed chooses it. {@code -Dquorummq.test.remote=true}
+ * Runs one of the tests of core, AMQP and MQTT clients again in {@link RemoteMode}. The seed chooses it. {@code -Dquorummq.test.remote=true}
  * runs any test of the engine in that mode.
  */
 final class RemoteModeTest {
@@ -28,15 +28,20 @@ final class RemoteModeTest {
             AmqpTransactionTest.class,
             BrowsingTest.class,
             JmsContractTest.class,
+            MqttDeliveryTest.class,
+            MqttSessionTest.class,
             QualifiedConsumerTest.class,
             QueueKindsTest.class,
             SuspendedConsumersTest.class,
             RequestReplyTest.class,
             SelectorNamesTest.class);
 
-    /** These look for a temporary topic on the shard that has the named destinations. */
-    private static final Set<String> FOR_ONE_SHARD =
-            Set.of("temporaryTopicIsRemovedWithSubscriptionThatOutlivesItsOwner");
+    /** These look for a connection's state on the shard of its destinations, or need that shard to reject a send. */
+    private static final Set<String> FOR_ONE_SHARD = Set.of(
+            "temporaryTopicIsRemovedWithSubscriptionThatOutlivesItsOwner",
+            "connectionCloseListenersAreCalled",
+            "ownerlessSessionPassesToFirstUserWithConsumePermission",
+            "rejectedMessageIsReportedAndNotAcknowledged");
 
     @Test
     void clientsCannotTellThatTheirQueuesAreOnAnotherShard() {

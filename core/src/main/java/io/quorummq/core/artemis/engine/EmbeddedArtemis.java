@@ -248,7 +248,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         ConsumerRejections::reject,
                         settings.readCoalescing(),
                         server.admission()::ratesOf,
-                        () -> remote().isEnabled(),
+                        remote(),
                         context.part(ResourceLimitEngine.class),
                         context.budget()));
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.memory.MemoryBudget;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -26,7 +26,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final Duration coalescing;
     private final BiFunction<RemotingConnection, @Nullable SimpleString, SendRateLimits> rates;
-    private final BooleanSupplier reachesOtherShards;
+    private final RemoteEngine remote;
     private final ResourceLimitEngine limits;
     private final Semaphore busyConnections;
 
@@ -40,10 +40,10 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             BiConsumer<ServerConsumer, MessageReference> refusals,
             Duration coalescing,
             BiFunction<RemotingConnection, @Nullable SimpleString, SendRateLimits> rates,
-            BooleanSupplier reachesOtherShards,
+            RemoteEngine remote,
             ResourceLimitEngine limits,
             MemoryBudget budget) {
-        this.reachesOtherShards = reachesOtherShards;
+        this.remote = remote;
         this.limits = limits;
         this.busyConnections = FrameBufferSizer.busyConnections(budget);
         this.rates = rates;
@@ -57,7 +57,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             var context = amqp.getAmqpConnection();
             ValidatingFrameDecoder.install(context.getHandler().getTransport());
             context.addEventHandler(new LinkSelectorRewriter());
-            context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, reachesOtherShards));
+            context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote));
             context.addEventHandler(new LinkRoutingHandler(context, address -> rates.apply(connection, address)));
             context.addEventHandler(new CoordinatorInstaller(context));
             context.addEventHandler(new IdleTimeoutHandler(context));

@@ -5,13 +5,12 @@ import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPF
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_QUEUE_RECEIVER;
 
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
-import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ParameterisedAddress;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -35,16 +34,16 @@ import org.apache.qpid.proton.engine.Sender;
  */
 final class DrainingSenderInstaller implements EventHandler {
     private final RemotingConnection client;
-    private final BooleanSupplier reachesOtherShards;
+    private final RemoteEngine remote;
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
 
     DrainingSenderInstaller(
             ActiveMQProtonRemotingConnection client,
             BiConsumer<ServerConsumer, MessageReference> refusals,
-            BooleanSupplier reachesOtherShards) {
+            RemoteEngine remote) {
         this.client = client;
-        this.reachesOtherShards = reachesOtherShards;
+        this.remote = remote;
         this.connection = client.getAmqpConnection();
         this.refusals = refusals;
     }
@@ -82,9 +81,7 @@ final class DrainingSenderInstaller implements EventHandler {
 
     /** Checks the source in advance, because Artemis would report the session's error as an internal one. */
     private Optional<WrongShardException> obstacleTo(Sender sender, AMQPSessionContext session) {
-        if (reachesOtherShards.getAsBoolean()
-                || !(sender.getRemoteSource() instanceof Source source)
-                || source.getAddress() == null) {
+        if (remote.isEnabled() || !(sender.getRemoteSource() instanceof Source source) || source.getAddress() == null) {
             return Optional.empty();
         }
         var address = SimpleString.of(ParameterisedAddress.extractAddress(source.getAddress()));
@@ -105,7 +102,8 @@ final class DrainingSenderInstaller implements EventHandler {
         }
         return server.getSessions(client.getID().toString()).stream()
                 .findAny()
-                .flatMap(session -> ((TenantSession) session).remoteAt(address));
+                .flatMap(session ->
+                        remote.namesOf(session).filter(names -> names.isRemote(session.removePrefix(address))));
     }
 
     private void reject(Sender sender, WrongShardException reason) {

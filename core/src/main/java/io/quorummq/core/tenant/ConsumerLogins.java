@@ -6,9 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One shard's memory of which logins consume which queues and topics over JMS, AMQP, STOMP and MQTT. An MQTT subscriber works only on the shard that serves its login, and so does every consumer below feature level 5. A consumer is recorded if the tenant of its queue is spread, or if a
- * split of another tenant would move its login, as for an operator. No method blocks, and all work after the engine has
- * stopped.
+ * One shard's memory of which logins consume which queues and topics over JMS, AMQP, STOMP and MQTT. A consumer is
+ * recorded if a split of another tenant would move its login, as for an operator. Below feature level 5, where it works
+ * only on the shard of its login, it is also recorded if the tenant of its queue is spread. No method blocks, and all
+ * work after the engine has stopped.
  */
 public interface ConsumerLogins {
     /** Returns a group for each login that this shard serves and that consumes names of the tenant, ordered by login. */

@@ -1,0 +1,228 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static io.quorummq.system.TestCluster.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.config.Port;
+import io.quorummq.localcluster.LocalCluster;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a Spring Boot application, with local transactions and with XA, while its queues move to three shards and their leaders are killed. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+final class SpringAcrossShardsIT {
+    private static final Logger LOG = LoggerFactory.getLogger(SpringAcrossShardsIT.class);
+    private static final List<String> NUMBERS =
+            IntStream.range(0, 20).mapToObj(Integer::toString).toList();
+
+    /** More than a listener has in progress, so that the last of them has passed the broker after the count began. */
+    private static final int PROGRESS = 3;
+
+    private static final int LINES_SHOWN = 40;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void eachNumberExistsOnceAfterTwoSplitsAndTheLossOfEachLeader() throws Exception {
+        TestCluster.in(directory).use(cluster -> {
+            cluster.disableLeaderBalancing();
+            cluster.startAll();
+            var spring = ExternalClientProgram.springBoot(directory);
+            cluster.awaitHealthy(PATIENCE);
+            try (var local = new Ring("local", spring, cluster);
+                    var xa = new Ring("xa", spring, cluster)) {
+                var rings = List.of(local, xa);
+                awaitProgress(rings, "On one shard");
+
+                for (var prefix : List.of("orders", "shipping")) {
+                    split(cluster, prefix);
+                    awaitProgress(rings, "After the split of " + prefix);
+                }
+                assertThat(cluster.shards().list().shards()).hasSize(3);
+                for (var shard = 0; shard < 3; shard++) {
+                    cluster.awaitHealthy(PATIENCE);
+                    var leader = cluster.awaitLeader(shard, PATIENCE);
+                    leader.kill();
+                    cluster.awaitOtherLeader(shard, leader, PATIENCE);
+                    leader.start();
+                    awaitProgress(rings, "After the kill of the leader of shard " + shard);
+                }
+                cluster.awaitHealthy(PATIENCE);
+
+                for (var ring : rings) {
+                    assertThat(ring.finish())
+                            .as(ring.describe("At the end"))
+                            .containsExactlyInAnyOrderElementsOf(NUMBERS);
+                }
+            }
+        });
+    }
+
+    /** A split fails if an XA transaction is prepared at that moment, so the operator pauses the queues that start them. */
+    private static void split(LocalCluster cluster, String prefix) {
+        callOnXaQueues(cluster, "PauseQueue");
+        await().atMost(PATIENCE.multipliedBy(2)).untilAsserted(() -> {
+            var result = cluster.awaitLeader(PATIENCE)
+                    .command("shard", "split", "--tenant=default", "--prefix=" + prefix, "--spread");
+            LOG.info("{}{}", result.out(), result.err());
+            assertThat(result.exitCode()).as(result.err()).isZero();
+        });
+        callOnXaQueues(cluster, "ResumeQueue");
+    }
+
+    private static void callOnXaQueues(LocalCluster cluster, String action) {
+        for (var queue : List.of("billing.xa", "shipping.quotes.xa")) {
+            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+                try (var cmq = cluster.cmq(cluster.nodes().get(0))) {
+                    cmq.callAndWait(action, Map.of("queueName", queue));
+                }
+            });
+        }
+    }
+
+    private static void awaitProgress(List<Ring> rings, String step) throws IOException {
+        for (var line : List.of("ring shipped", "ring quoted parcel")) {
+            for (var ring : rings) {
+                ring.awaitLines(line, ring.count(line) + PROGRESS, step);
+            }
+        }
+        LOG.info("{}, both applications work", step);
+    }
+
+    /** One process of {@code src/test/clients/spring-boot/SpringRing.java}. */
+    private final class Ring implements AutoCloseable {
+        private final String name;
+        private final LocalCluster cluster;
+        private final Path output;
+        private final Process process;
+
+        Ring(String name, ExternalClientProgram spring, LocalCluster cluster) throws IOException, JMSException {
+            this.name = name;
+            this.cluster = cluster;
+            this.output = directory.resolve(name + ".out");
+            // The listener subscribes in the background, and might miss the first numbers.
+            try (var connection = connect(name)) {
+                var session = connection.createSession();
+                session.createDurableSubscriber(session.createTopic("orders.shipped." + name), "all");
+            }
+            send(NUMBERS);
+            var nodes = cluster.nodes().stream()
+                    .map(node -> "tcp://" + node.at(Port.CORE))
+                    .collect(Collectors.joining(","));
+            var login = cluster.access().credential();
+            var command = spring.command(
+                    List.of("-Xmx128m"),
+                    "ring.SpringRing",
+                    "--name=" + name,
+                    "--spring.jms.template.receive-timeout=2s",
+                    "--spring.jms.template.time-to-live=2s",
+                    "--spring.artemis.mode=native",
+                    "--spring.artemis.broker-url=(" + nodes + ")?callTimeout=10000&useTopologyForLoadBalancing=false",
+                    "--spring.artemis.user=" + login.secretId(),
+                    "--spring.artemis.password=" + login.secretKey());
+            this.process = new ProcessBuilder(command)
+                    .directory(directory.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(output.toFile())
+                    .start();
+        }
+
+        long count(String line) throws IOException {
+            return lines().stream().filter(printed -> printed.startsWith(line)).count();
+        }
+
+        private List<String> lines() throws IOException {
+            return new String(Files.readAllBytes(output), UTF_8).lines().toList();
+        }
+
+        void awaitLines(String line, long wanted, String step) {
+            await().atMost(PATIENCE)
+                    .failFast(() -> assertThat(process.isAlive())
+                            .as(describe("After the exit"))
+                            .isTrue())
+                    .untilAsserted(() -> assertThat(count(line))
+                            .as(describe(step + ", lines with '" + line + "'"))
+                            .isGreaterThanOrEqualTo(wanted));
+        }
+
+        String describe(String step) throws IOException {
+            var problems = lines().stream()
+                    .filter(line -> !line.startsWith("ring ") && !line.startsWith("\t"))
+                    .toList();
+            return step + " of the application " + name + ", which has logged:\n"
+                    + String.join("\n", problems.subList(Math.max(0, problems.size() - LINES_SHOWN), problems.size()));
+        }
+
+        void send(List<String> bodies) throws JMSException {
+            try (var connection = connect("sender")) {
+                var session = connection.createSession(Session.SESSION_TRANSACTED);
+                var producer = session.createProducer(session.createQueue("billing." + name));
+                for (var body : bodies) {
+                    producer.send(session.createTextMessage(body));
+                }
+                session.commit();
+            }
+        }
+
+        /** Returns all that the ring contains. Once every number has left it, a last message pushes out any copies. */
+        List<String> finish() throws IOException, JMSException {
+            process.getOutputStream().write('\n');
+            process.getOutputStream().flush();
+            var received = new ArrayList<String>();
+            try (var connection = connect("checker")) {
+                var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+                var done = session.createConsumer(session.createQueue("done." + name));
+                while (!received.containsAll(NUMBERS)) {
+                    received.add(next(done, received));
+                }
+                send(List.of("last"));
+                for (var body = next(done, received); !body.equals("last"); body = next(done, received)) {
+                    received.add(body);
+                }
+            }
+            return received;
+        }
+
+        private String next(MessageConsumer done, List<String> received) throws IOException, JMSException {
+            var message = done.receive(PATIENCE.toMillis());
+            assertThat(message).as(describe("The message after " + received)).isNotNull();
+            return message.getBody(String.class);
+        }
+
+        private Connection connect(String clientId) throws JMSException {
+            var login = cluster.access().credential();
+            var connection = new ActiveMQConnectionFactory(
+                            "tcp://" + cluster.nodes().get(0).at(Port.CORE))
+                    .createConnection(login.secretId(), login.secretKey());
+            connection.setClientID(clientId);
+            connection.start();
+            return connection;
+        }
+
+        @Override
+        public void close() {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+}

@@ -98,6 +98,9 @@ final class TortureIT {
                 .containsPattern("half messages sent, [1-9]\\d* committed, [1-9]\\d* rolled back, [1-9]")
                 .containsPattern("[1-9]\\d* deliveries checked for group order, [1-9]\\d* extended leases")
                 .doesNotContainPattern("were cancelled, [1-9]\\d* were skipped");
+        if (cluster == Cluster.SPREAD) {
+            assertThat(outcome.out()).containsPattern("across shards: amqp [1-9]\\d*, core [1-9]\\d*, xa [1-9]");
+        }
     }
 
     /** Returns the names of the machine's network interfaces and namespaces. */

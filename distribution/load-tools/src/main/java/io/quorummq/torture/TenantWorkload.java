@@ -105,6 +105,9 @@ final class TenantWorkload implements AutoCloseable {
     /** Stops the producers, receives everything, and rewinds one queue. */
     void drain() throws Exception {
         stopSending();
+        if (!load().moverCounts().isEmpty()) {
+            out.accept("messages moved in transactions across shards: " + String.join(", ", load().moverCounts()));
+        }
         load().drain(DRAIN_MAX);
         if (load().hasReconnected()) {
             out.accept("a JMS consumer did not receive some messages until it reconnected");

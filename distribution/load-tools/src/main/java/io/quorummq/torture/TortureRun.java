@@ -240,7 +240,7 @@ public final class TortureRun {
     }
 
     private void start(Workloads workloads) throws Exception {
-        workloads.inParallel(TenantWorkload::start);
+        workloads.start();
         Poller.SYSTEM.sleep(BEGINNING);
         var before = workloads.sum(TortureLoad::messages);
         Poller.SYSTEM.sleep(WARM_UP);

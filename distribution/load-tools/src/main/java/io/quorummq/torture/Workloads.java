@@ -67,6 +67,16 @@ final class Workloads implements AutoCloseable {
         return Optional.ofNullable(spread);
     }
 
+    /** Starts all clients. */
+    void start() throws Exception {
+        inParallel(TenantWorkload::start);
+        spreadTenant()
+                .ifPresent(tenant -> all.stream()
+                        .filter(workload ->
+                                tenant.name().equals(workload.login().tenant()))
+                        .forEach(workload -> workload.load().startMovers(tenant.xaLock())));
+    }
+
     /** Creates a tenant on the given shard, without starting its clients. */
     TenantWorkload create(int shard) throws IOException, InterruptedException {
         return add(LoadLogins.of(cluster.shards().createTenant("tenant-" + all.size(), shard)), shard);

@@ -4,6 +4,7 @@ package io.quorummq.torture.fault;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A fault that moves a busy queue or topic of the spread tenant to a new shard, and kills a node or cuts its power at
@@ -43,6 +44,18 @@ final class RangeSplitFault extends AbstractSplitFault {
     @Override
     public void inject(FaultContext ground) throws Exception {
         var tenant = ground.spreadTenant().orElseThrow();
+        if (!tenant.xaLock().tryLock(FaultWaits.WHOLE_MAX.toSeconds(), TimeUnit.SECONDS)) {
+            throw new FaultFailure("an XA transaction of tenant %s has not ended after %d s"
+                    .formatted(tenant.name(), FaultWaits.WHOLE_MAX.toSeconds()));
+        }
+        try {
+            split(ground, tenant);
+        } finally {
+            tenant.xaLock().unlock();
+        }
+    }
+
+    private void split(FaultContext ground, SpreadTarget tenant) throws Exception {
         var prefixes = tenant.movableOn(ground.shard());
         if (prefixes.isEmpty()) {
             splits.skip(ground, "because every busy name already has a shard of its own");

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /** The tenant of {@code torture --spread}: which shards it is on, and which of its names can still be split off. */
@@ -23,6 +25,7 @@ public final class SpreadTarget {
     private final Credential login;
     private final int home;
     private final ForwardingCheck forwarding;
+    private final Lock xaLock = new ReentrantLock(true);
 
     /** The prefixes that have not been split off by themselves, each with its shard. */
     private final Map<String, Integer> movable = new ConcurrentSkipListMap<>();
@@ -83,6 +86,11 @@ public final class SpreadTarget {
 
     public ForwardingCheck forwarding() {
         return forwarding;
+    }
+
+    /** Returns the lock that separates XA transactions from splits, because a prepared one prevents the split of a range. */
+    public Lock xaLock() {
+        return xaLock;
     }
 
     /** Returns the prefixes on the given shard that can still be split off. */

@@ -64,7 +64,14 @@ final class JmsReceivingClient implements ReceivingClient {
         var made = consumer;
         if (made == null) {
             var consuming = link.session(Session.SESSION_TRANSACTED);
-            made = source.consumer(consuming);
+            try {
+                made = source.consumer(consuming);
+            } catch (JMSException | RuntimeException e) {
+                // The connection survives while the queue's shard is unavailable, so each attempt would leave a
+                // session.
+                closeAfter(e, consuming);
+                throw e;
+            }
             session = consuming;
             consumer = made;
         }

@@ -79,6 +79,11 @@ final class LoadClientFactory implements AutoCloseable {
         return new JmsReceivingClient(link(protocol, nodes, logins.consumerOf(name)), source, batch);
     }
 
+    /** Returns the local transactions of a mover that logs in on another shard than the given queue. */
+    MoverTransactions moving(LoadProtocol protocol, String remoteQueue) {
+        return new MoverTransactions.Local(link(protocol, nodes, logins.producerOf(remoteQueue)));
+    }
+
     private LoadJmsConnection link(LoadProtocol protocol, RandomNodes through, Credential login) {
         Function<ClusterEndpoints, ConnectionFactory> library = switch (protocol) {
             case HTTP ->

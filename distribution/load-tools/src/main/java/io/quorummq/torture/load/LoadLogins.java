@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The credentials of the load's JMS and core clients. In a spread tenant, each consumer logs in on the shard of its
- * queue or topic, and each producer on another one, so that all of its messages are forwarded.
+ * The credentials of the load's JMS and core clients. In a spread tenant, a client logs in on another shard than its
+ * queue or topic. Only the consumers of the delayed messages log in near their queue, and follow it through a split.
  */
 public final class LoadLogins {
     /**
@@ -40,9 +40,7 @@ public final class LoadLogins {
     /** Creates the logins for a spread tenant, given its credential without {@code --near}. */
     public static LoadLogins spread(Credential home, NearLoginFactory factory) throws Exception {
         var near = new HashMap<String, Credential>();
-        for (var name : JMS_NAMES) {
-            near.put(name, factory.createNear(name));
-        }
+        near.put(LoadQueues.LATER, factory.createNear(LoadQueues.LATER));
         // No split moves this name, so its producers keep their outboxes.
         near.put(AWAY.from(), factory.createNear(AWAY.from()));
         return new LoadLogins(home, near);
@@ -54,7 +52,7 @@ public final class LoadLogins {
     }
 
     Credential consumerOf(String name) {
-        return near.getOrDefault(name, home);
+        return near.getOrDefault(name, producerOf(name));
     }
 
     Credential producerOf(String name) {

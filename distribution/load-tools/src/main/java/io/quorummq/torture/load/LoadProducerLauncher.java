@@ -3,8 +3,12 @@ package io.quorummq.torture.load;
 
 import io.quorummq.endpoints.RandomNodes;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -21,6 +25,7 @@ final class LoadProducerLauncher {
     private final Supplier<LoadWorkerGroup> newWorkers;
     private final LoadWorkerGroup regulars;
     private final HalfMessageCounts halfMessages = new HalfMessageCounts();
+    private final Map<String, MessageMover> movers = new ConcurrentSkipListMap<>();
 
     LoadProducerLauncher(
             LoadClientFactory clients,
@@ -74,6 +79,31 @@ final class LoadProducerLauncher {
             }
         }
         send(LoadProtocol.HTTP, LoadQueues.LEASED, 1, SendMix.SINGLE);
+    }
+
+    /**
+     * Starts the movers of a spread tenant. None uses OpenWire, because its library can commit a transaction's sends without
+     * its acknowledgments after a failover.
+     */
+    void startMovers(Lock xaLock) {
+        var xa = clients.sendingInTwoPhases(LoadQueues.LATER, clients.nodes());
+        startMover("core", clients.moving(LoadProtocol.CORE, LoadQueues.LATER), new ReentrantLock());
+        startMover("amqp", clients.moving(LoadProtocol.AMQP, LoadQueues.SHARED), new ReentrantLock());
+        startMover("xa", new MoverTransactions.TwoPhase("mover." + names.run(), xa), xaLock);
+    }
+
+    private void startMover(String kind, MoverTransactions transactions, Lock lock) {
+        var name = kind + ".mover." + names.run();
+        var mover = new MessageMover(name, transactions, lock, clients.tenant(), regulars, witness);
+        movers.put(kind, mover);
+        regulars.start(name, mover);
+    }
+
+    /** Describes how many messages each mover has moved. */
+    List<String> moverCounts() {
+        return movers.entrySet().stream()
+                .map(mover -> mover.getKey() + " " + mover.getValue().moved())
+                .toList();
     }
 
     /** Starts the topic's publishers, if the load uses the topic. Its subscriptions must already exist. */

@@ -30,6 +30,7 @@ final class LoadXaConnection implements AutoCloseable {
             var opened =
                     RandomNodes.core(nodes.next()).createXAConnection(credential.secretId(), credential.secretKey());
             connection = opened;
+            opened.start();
             made = opened.createXASession();
             session = made;
         }

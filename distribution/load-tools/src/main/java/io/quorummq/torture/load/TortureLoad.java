@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -137,6 +138,15 @@ public final class TortureLoad implements AutoCloseable {
                 new GroupProducer(clients.caller(), groupedPace, producers, groups, recorders, seeds.split()));
     }
 
+    /**
+     * Starts clients that receive and send in one transaction, on the shards of a spread tenant.
+     *
+     * @param xaLock is held while one of them has an XA transaction
+     */
+    public void startMovers(Lock xaLock) {
+        senders.startMovers(xaLock);
+    }
+
     /** Starts only the consumers of the queue with ordered groups. */
     public void startGroupConsumers(GroupHistory groups) throws Exception {
         queues.createGrouped();
@@ -220,6 +230,11 @@ public final class TortureLoad implements AutoCloseable {
 
     public HalfMessageCounts halfMessageCounts() {
         return senders.halfMessageCounts();
+    }
+
+    /** Describes how many messages each kind of transaction has moved. Only a spread tenant has such transactions. */
+    public List<String> moverCounts() {
+        return senders.moverCounts();
     }
 
     /** Returns the names of the queues that the load sends to. */

@@ -11,11 +11,12 @@ final class LoadLoginsTest {
     private static final Credential HOME = new Credential("home", "key");
 
     @Test
-    void consumersLogInNearTheirQueueAndProducersOnTheOtherShard() throws Exception {
+    void clientsLogInOnTheOtherShardExceptForTheConsumersOfOneQueue() throws Exception {
         var logins = LoadLogins.spread(HOME, name -> new Credential(name, "key"));
 
         assertThat(LoadLogins.JMS_NAMES).allSatisfy(name -> {
-            assertThat(logins.consumerOf(name).secretId()).isEqualTo(name);
+            assertThat(isAway(logins.consumerOf(name).secretId()) == isAway(name))
+                    .isEqualTo(name.equals(LoadQueues.LATER));
             assertThat(isAway(logins.producerOf(name).secretId())).isNotEqualTo(isAway(name));
         });
     }

@@ -59,7 +59,7 @@ public final class SessionUsage {
             countSession();
         } catch (LimitExceededException e) {
             connection.countRejection();
-            if (!(isOpenWire() && isOfClient) && !ErrorFrames.isMqtt(protocol)) {
+            if (!(isOpenWire() && isOfClient) && !isMqtt()) {
                 throw connection.reportToClient(e);
             }
         }
@@ -88,12 +88,16 @@ public final class SessionUsage {
         return CORE.equals(protocol);
     }
 
+    public boolean isMqtt() {
+        return ErrorFrames.isMqtt(protocol);
+    }
+
     /** Counts a consumer that is about to be created. */
     public synchronized void addConsumer(long id) throws LimitExceededException {
         try {
             addLink(id);
         } catch (LimitExceededException e) {
-            if (!ErrorFrames.isMqtt(protocol)) {
+            if (!isMqtt()) {
                 throw connection.reportToClient(e);
             }
             // If the consumer of an MQTT subscription cannot be created, Artemis deletes the subscription's queue and

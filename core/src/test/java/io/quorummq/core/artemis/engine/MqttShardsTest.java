@@ -30,9 +30,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -212,6 +215,41 @@ final class MqttShardsTest {
             assertThat(other.subscribe("$share/victim/far/private", 1)).isEqualTo(0x87);
             assertThat(other.subscribe("far/private", 1)).isEqualTo(0x87);
         }
+    }
+
+    @Test
+    void clientIdCannotTakeTheQueueOfASharedSubscriptionOnAnotherShard() throws Exception {
+        connect(persistent(MQTT_5, "far member")).subscribe("$share/crew/far/crew", 1);
+        assertThat(connect(clean(MQTT_5, "crew")).subscribe("far/crew", 1)).isEqualTo(0x87);
+
+        var founder = connect(clean(MQTT_5, "founder"));
+        founder.subscribe("$share/gang/near/gang", 1);
+        try (var member = new RawMqttClient(shards.shard(1), as(OF_OWNER, clean(MQTT_5, "near member")))) {
+            assertThat(member.subscribe("$share/gang/near/gang", 1)).isEqualTo(1);
+            founder.unsubscribe("$share/gang/near/gang");
+            assertThat(connect(clean(MQTT_5, "gang")).subscribe("near/gang", 1)).isEqualTo(0x87);
+        }
+    }
+
+    @Test
+    void subscriptionIsStoredBeforeItsQueueExists() throws Exception {
+        var client = connect(clean(MQTT_3_1_1, "early"));
+        var wasStored = new CompletableFuture<Boolean>();
+        shards.network = (from, to, request, deliver) -> {
+            if (queue(1, "early.far.early") != null) {
+                wasStored.complete(hasStoredSubscriptions("early"));
+            }
+            return deliver.get();
+        };
+
+        client.subscribe("far/early", 1);
+
+        assertThat(wasStored).isCompletedWithValue(true);
+    }
+
+    private static boolean hasStoredSubscriptions(String clientId) {
+        var store = (LastValueQueue) Objects.requireNonNull(queue(0, "$sys.mqtt.sessions"));
+        return store.getLastValueKeys().contains(SimpleString.of(clientId));
     }
 
     @Test

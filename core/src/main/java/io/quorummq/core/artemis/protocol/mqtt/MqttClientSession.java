@@ -48,7 +48,7 @@ final class MqttClientSession {
 
     /** The current attempt to delete those queues. */
     @Nullable
-    CompletableFuture<Void> deletion;
+    volatile CompletableFuture<Void> deletion;
 
     /** The publisher of the connection that registered the pending will. */
     @Nullable

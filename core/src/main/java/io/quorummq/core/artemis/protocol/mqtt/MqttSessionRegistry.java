@@ -334,7 +334,9 @@ final class MqttSessionRegistry {
         var idle = new ArrayList<SessionRecord>();
         for (var session : sessions.values()) {
             var state = session.state;
-            if (state == null || isClosed.getAsBoolean()) {
+            var deletion = session.deletion;
+            // A CONNECT may hold the session's lock while it waits for the deletion.
+            if (state == null || isClosed.getAsBoolean() || (deletion != null && !deletion.isDone())) {
                 continue;
             }
             var isDisconnected = state.disconnectedAt() <= now;

@@ -103,7 +103,9 @@ final class MqttSubscribeHandler {
         if (isSpread) {
             return subscribeSpread(subscription, packet, isNew);
         }
-        if (existing != null && isNew && engine.queues().isForeign(existing, filter, session.owner())) {
+        if (existing != null
+                && isNew
+                && (engine.queues().isForeign(existing, filter, session.owner()) || spread.isSharedElsewhere(filter))) {
             return rejectQueueName(filter);
         }
         store.trackFilter(filter);
@@ -131,7 +133,7 @@ final class MqttSubscribeHandler {
         } catch (ActiveMQSecurityException alreadyLogged) {
             return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
         } finally {
-            // A later filter of the packet may fail, and the next leader must know of the queue in order to delete it.
+            // A later filter of the packet may fail, and a rejected one has been stored in advance.
             store();
         }
     }

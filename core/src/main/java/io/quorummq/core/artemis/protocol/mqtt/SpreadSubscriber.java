@@ -100,18 +100,30 @@ final class SpreadSubscriber {
         return true;
     }
 
+    /** Returns whether the existing queue of a subscription to this shard's topic is shared by sessions of other shards. */
+    boolean isSharedElsewhere(String filter) throws Exception {
+        return spread.hasOtherShards(filter) && spread.hasNamesake(names(), session.clientId(), filter);
+    }
+
     private String add(SubscriptionItem item, boolean isNewQueue) throws Exception {
         var filter = item.getSubscription().topicFilter();
         store.addSpread(session.clientId(), filter);
+        artemis.state().addSubscription(item);
         try {
+            if (isNewQueue) {
+                // The next leader must know of the queue in order to delete it.
+                engine.sessions().storeSubscriptions(session, artemis.state());
+                spread.shards().block(spread.shards().confirmLeadership());
+            }
             var queue = open(filter);
             consume(item, queue);
-            artemis.state().addSubscription(item);
             return queue;
         } catch (Exception e) {
-            store.removeSpread(session.clientId(), filter);
-            if (isNewQueue) {
-                deleteQueues(List.of(item));
+            // After an interruption, the queue may exist. A rejected subscription would prevent resuming the session.
+            if (!isNewQueue) {
+                store.removeSpread(session.clientId(), filter);
+            } else if (!wasInterrupted()) {
+                deleteQueues(List.of(filter));
             }
             throw e;
         }
@@ -162,27 +174,28 @@ final class SpreadSubscriber {
         items.forEach(item ->
                 store.addSpread(session.clientId(), item.getSubscription().topicFilter()));
         unsubscribe.run();
-        if (!items.isEmpty()) {
-            deleteQueues(items);
+        if (items.isEmpty()) {
+            return;
         }
-    }
-
-    /** If a queue cannot be deleted, the session keeps the subscription, so that nothing is left behind when it ends. */
-    private void deleteQueues(List<SubscriptionItem> items) throws Exception {
-        var filters =
+        var removed =
                 items.stream().map(item -> item.getSubscription().topicFilter()).toList();
-        for (var filter : filters) {
-            store.removeSpread(session.clientId(), filter);
-        }
         try {
-            var confirmed = spread.shards().confirmLeadership();
-            names().await(() -> confirmed.thenCompose(isLeader -> spread.delete(session.clientId(), filters)));
+            deleteQueues(removed);
         } catch (Exception e) {
-            filters.forEach(filter -> store.addSpread(session.clientId(), filter));
+            // The session keeps the subscriptions, so that nothing is left behind when it ends.
+            removed.forEach(filter -> store.addSpread(session.clientId(), filter));
             items.forEach(item -> artemis.state().addSubscription(item.setConsumer(null)));
             engine.sessions().storeSubscriptions(session, artemis.state());
             throw e;
         }
+    }
+
+    private void deleteQueues(List<String> filters) throws Exception {
+        for (var filter : filters) {
+            store.removeSpread(session.clientId(), filter);
+        }
+        var confirmed = spread.shards().confirmLeadership();
+        names().await(() -> confirmed.thenCompose(isLeader -> spread.delete(session.clientId(), filters)));
     }
 
     private RemoteNames names() {

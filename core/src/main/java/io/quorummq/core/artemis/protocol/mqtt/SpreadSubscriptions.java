@@ -54,14 +54,28 @@ record SpreadSubscriptions(SubscriptionStore store, TenantResolver owners, Suppl
     /** Returns what {@link Request#CHECK} finds on any shard. */
     List<String> check(RemoteNames client, MqttClientSession session, String filter) throws Exception {
         var found = ask(client, Request.CHECK, session, filter, Objects.toString(session.owner(), ""));
-        if (!found.isEmpty() && MQTTUtil.isSharedSubscription(filter)) {
-            var parts = MQTTUtil.decomposeSharedSubscriptionTopicFilter(filter);
-            var namesake = request(Request.FIND_SUBSCRIBER, parts.getA(), parts.getB());
-            if (!client.requestMqtt(tenantShards(filter), ANY_ADDRESS, namesake).isEmpty()) {
-                return List.of(SubscriptionQueues.FOREIGN);
-            }
-        }
-        return found;
+        return !found.isEmpty() && hasNamesake(client, session.clientId(), filter)
+                ? List.of(SubscriptionQueues.FOREIGN)
+                : found;
+    }
+
+    /** Returns whether subscribers of the filter's topics can be on other shards. */
+    boolean hasOtherShards(String filter) {
+        return owners.hasRanges()
+                && remote.get().isEnabled()
+                && tenantShards(filter).size() > 1;
+    }
+
+    /** Returns whether any shard has a subscription of the other kind, shared or not, with the same queue name. */
+    boolean hasNamesake(RemoteNames client, String clientId, String filter) throws Exception {
+        var parts = MQTTUtil.decomposeSharedSubscriptionTopicFilter(filter);
+        var namesake = MQTTUtil.isSharedSubscription(filter)
+                ? request(Request.FIND_SUBSCRIBER, parts.getA(), parts.getB())
+                : request(
+                        Request.FIND_SUBSCRIBER,
+                        clientId,
+                        MQTTUtil.SHARED_SUBSCRIPTION_PREFIX + clientId + "/" + filter);
+        return !client.requestMqtt(tenantShards(filter), ANY_ADDRESS, namesake).isEmpty();
     }
 
     /** Blocks until the owners of the filter have executed a request, and returns all of their responses. */

@@ -378,7 +378,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         try {
             if (remote.isPresent()) {
                 // The core protocol itself creates no queue for a consumer, but its JMS client would have done so.
-                var mayCreate = !usage.isCore() || DeletionRules.isJmsSession(server, this);
+                // The queue of an MQTT subscription is created separately, with a selector.
+                var mayCreate = usage.isCore() ? DeletionRules.isJmsSession(server, this) : !usage.isMqtt();
                 return add(remote.get()
                         .createConsumer(
                                 new ConsumerRequest(

@@ -114,7 +114,9 @@ final class RangeSplitTest {
     private static void splitWaitsForTransactionsButNotForConsumers(ShardedCluster cluster, SplitTenant acme)
             throws Exception {
         var split = "shard split --tenant=acme --from=Delays --to=o";
-        assertThat(failure(cluster, split)).contains("prepared XA transaction");
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(failure(cluster, split + " --dry-run")).contains("prepared XA transaction"));
         acme.commitPrepared();
         cluster.command("credential", "set", "AKIDacme", "--near=large");
 

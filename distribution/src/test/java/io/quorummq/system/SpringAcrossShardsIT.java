@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -79,26 +78,14 @@ final class SpringAcrossShardsIT {
         });
     }
 
-    /** A split fails if an XA transaction is prepared at that moment, so the operator pauses the queues that start them. */
+    /** A split is cancelled if a transaction manager is too slow to commit, as it can be on a busy machine. */
     private static void split(LocalCluster cluster, String prefix) {
-        callOnXaQueues(cluster, "PauseQueue");
         await().atMost(PATIENCE.multipliedBy(2)).untilAsserted(() -> {
             var result = cluster.awaitLeader(PATIENCE)
                     .command("shard", "split", "--tenant=default", "--prefix=" + prefix, "--spread");
             LOG.info("{}{}", result.out(), result.err());
             assertThat(result.exitCode()).as(result.err()).isZero();
         });
-        callOnXaQueues(cluster, "ResumeQueue");
-    }
-
-    private static void callOnXaQueues(LocalCluster cluster, String action) {
-        for (var queue : List.of("billing.xa", "shipping.quotes.xa")) {
-            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
-                try (var cmq = cluster.cmq(cluster.nodes().get(0))) {
-                    cmq.callAndWait(action, Map.of("queueName", queue));
-                }
-            });
-        }
     }
 
     private static void awaitProgress(List<Ring> rings, String step) throws IOException {

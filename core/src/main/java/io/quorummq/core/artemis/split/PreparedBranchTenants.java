@@ -15,7 +15,10 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,8 +46,14 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
     /** The index of the transaction property that holds the branch. Artemis numbers its own properties from 1. */
     private static final int BRANCH = 1101;
 
-    /** Covers the time until a login's move has closed its connections. */
+    /** Covers the time until a login's move or a split has closed the connections. */
     private static final Duration DEPARTURE_MAX = Duration.ofSeconds(10);
+
+    /** How long a transaction manager that works takes at most from a prepare to the commit. */
+    private static final Duration OUTCOME_MAX = Duration.ofSeconds(2);
+
+    /** Keeps an application that repeats a rejected transaction from using up the delivery attempts of its messages. */
+    private static final Duration REJECTION_DELAY = Duration.ofMillis(250);
 
     private final TenantResolver tenants;
     private final XaOwnerRegistry owners;
@@ -55,6 +64,9 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
 
     /** The logins that are moving to another shard, with the time until which they cannot prepare a branch. */
     private final Map<String, Instant> departures = new ConcurrentHashMap<>();
+
+    /** The same for the tenants that are being split. */
+    private final Map<TenantName, Instant> splits = new ConcurrentHashMap<>();
 
     PreparedBranchTenants(
             TenantResolver tenants,
@@ -116,13 +128,26 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
 
     /**
      * Returns a prepared transaction that involves, or may involve, the tenant. Its names are not tracked, because a
-     * topic passes copies to queues without routing them.
+     * topic passes copies to queues without routing them. While the engine runs, recent ones are left to {@link #drain}.
      */
     Optional<Xid> involving(TenantName tenant) {
-        return obstacles()
-                .filter(branch -> branch.isUnknown || branch.involved.contains(tenant))
+        var recent = clock.instant().minus(OUTCOME_MAX);
+        return obstaclesOf(tenant)
+                .filter(branch -> !isRunning.getAsBoolean() || branch.preparedAt.isBefore(recent))
                 .map(branch -> branch.xid)
                 .findAny();
+    }
+
+    private Stream<Branch> obstaclesOf(TenantName tenant) {
+        return obstacles().filter(branch -> branch.isUnknown || branch.involved.contains(tenant));
+    }
+
+    /** Rejects the tenant's prepares for a while, and waits briefly for the outcomes of its prepared transactions. */
+    void drain(TenantName tenant) {
+        splits.put(tenant, clock.instant().plus(DEPARTURE_MAX));
+        CompletableFuture.allOf(obstaclesOf(tenant).map(branch -> branch.ended).toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, OUTCOME_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** Returns a prepared transaction that is, or may be, the login's. If there is none, it cannot prepare one for a while. */
@@ -144,6 +169,8 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
         private final long id;
         private final Optional<String> user;
         private final boolean isUnknown;
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private volatile Instant preparedAt = Instant.MIN;
 
         /** The tenant of the branch's user, and those of the addresses that it uses. */
         private final Set<TenantName> involved = ConcurrentHashMap.newKeySet(1);
@@ -170,23 +197,37 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
                     }
                 }
             }
+            preparedAt = clock.instant();
             prepared.add(this);
             if (user.map(departures::get).filter(clock.instant()::isBefore).isPresent()) {
-                prepared.remove(this);
-                throw new ActiveMQXAException(
-                        XAException.XAER_RMERR,
-                        "the login is moving to another shard; roll back and repeat the transaction");
+                throw rejection("the login is moving to another shard");
             }
+            var isSplitting = involved.stream()
+                    .anyMatch(tenant -> clock.instant().isBefore(splits.getOrDefault(tenant, Instant.MIN)));
+            if (isSplitting && InternalBranch.of(xid).isEmpty()) {
+                throw rejection("the shard is being split");
+            }
+        }
+
+        private ActiveMQXAException rejection(String reason) {
+            end();
+            LockSupport.parkNanos(REJECTION_DELAY.toNanos());
+            return new ActiveMQXAException(XAException.XAER_RMERR, reason + "; roll back and repeat the transaction");
+        }
+
+        private void end() {
+            prepared.remove(this);
+            ended.complete(null);
         }
 
         @Override
         public void afterCommit(Transaction tx) {
-            prepared.remove(this);
+            end();
         }
 
         @Override
         public void afterRollback(Transaction tx) {
-            prepared.remove(this);
+            end();
         }
     }
 }

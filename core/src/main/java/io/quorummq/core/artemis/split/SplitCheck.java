@@ -248,6 +248,11 @@ public final class SplitCheck implements EnginePart {
         return branches.beginDeparture(login).map(xid -> describeBranch(xid, "this login"));
     }
 
+    /** Lets the tenant's prepared transactions end and rejects new ones, because the engine is about to stop for a split. */
+    public void drainTransactions(TenantName tenant) {
+        branches.drain(tenant);
+    }
+
     /** Returns the journal ids of the tenant's prepared transactions. The answer is final once the engine has stopped. */
     public Set<Long> preparedTransactions(TenantName tenant) {
         return branches.of(tenant);

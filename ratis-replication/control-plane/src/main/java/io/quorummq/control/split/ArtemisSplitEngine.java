@@ -33,6 +33,9 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
     @Override
     public void afterStop(ShardSplit split, LeaderContext leader, Consumer<SplitEngine.Verdict> action) {
         var broker = leader.broker();
+        if (split.range().isPresent()) {
+            broker.splitCheck().drainTransactions(split.tenant());
+        }
         // The routes are checked during the engine's stop, when no client can change them.
         var ofRoutes = new AtomicReference<>(Optional.of("the shard did not stop cleanly"));
         broker.afterLastClient(() -> {

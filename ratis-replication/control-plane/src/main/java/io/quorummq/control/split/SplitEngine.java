@@ -21,7 +21,7 @@ public interface SplitEngine {
     /** Describes why the running engine cannot be split as planned, if there is a reason. */
     Optional<String> obstacle(ShardSplit split, LeaderContext leader);
 
-    /** Sets an action that runs after a graceful stop of the engine, while the leader can still write to the log. */
+    /** Sets an action that runs after a graceful stop of the engine, while the leader can still write to the log. This may first wait briefly for prepared transactions. */
     void afterStop(ShardSplit split, LeaderContext leader, Consumer<Verdict> action);
 
     /** Deletes the other side's data while no engine runs. A later leader can repeat this after any interruption. */

@@ -169,7 +169,7 @@ final class ProxyFeed {
                 prompt();
             } catch (Exception e) {
                 LOG.warn("Failed to receive a message of queue {} from another shard", queue.getName(), e);
-                attachments.close();
+                BackgroundTasks.logFailure(attachments.close(), "closing a consumer on another shard");
                 client.disconnect("a delivery from queue " + queue.getName() + " has failed");
             }
         });

@@ -81,7 +81,8 @@ final class Attachments {
                             .map(part -> part.owner().link())
                             .findAny();
                     if (failure != null || lost.isPresent() || isClosed) {
-                        parts.forEach(Attachment::detach);
+                        parts.forEach(part ->
+                                BackgroundTasks.logFailure(part.detach(), "closing a consumer on another shard"));
                         result.completeExceptionally(
                                 failure != null
                                         ? failure

@@ -135,7 +135,7 @@ final class ProxyLink implements Link.Listener {
                 .forEach(client ->
                         client.disconnect("its non-durable subscription on shard " + link.peer() + " was lost"));
         attachments.values().forEach(attachment -> attachment.feed().onLinkLost(attachment));
-        for (var number : calls.keySet()) {
+        for (var number : List.copyOf(calls.keySet())) {
             Optional.ofNullable(calls.remove(number))
                     .ifPresent(call -> call.completeExceptionally(ShardUnavailableException.of(link.peer())));
         }

@@ -88,7 +88,11 @@ public final class RequestIdTranslator implements ActiveMQServerMessagePlugin {
      */
     @Override
     public void beforeSend(
-            ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue) {
+            ServerSession session,
+            @Nullable Transaction tx,
+            Message message,
+            boolean direct,
+            boolean noAutoCreateQueue) {
         if (message instanceof ICoreMessage && isRequest(message) && message.containsProperty(CLASSIC_ID)) {
             remember(PREFIX + message.getUserID(), message.getStringProperty(CLASSIC_ID));
         }

@@ -94,6 +94,24 @@ final class RemoteConsumersTest {
         awaitCount(1, name, 0);
     }
 
+    @Test
+    void convertedMessageCanBeAcknowledgedAfterItsContentWasDropped() throws Exception {
+        var name = "far.converted";
+        var bodies = List.of("x".repeat(10_000));
+        try (var sender = connect(Protocol.CORE);
+                var receiver = connect(Protocol.AMQP)) {
+            ForwardingShards.send(sender.createSession(), name, bodies);
+            var session = receiver.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var received = session.createConsumer(session.createQueue(name)).receive(WAIT_MILLIS);
+            assertThat(received.getBody(String.class)).isEqualTo(bodies.get(0));
+            nothingStaysInTransit();
+
+            received.acknowledge();
+
+            awaitCount(1, name, 0);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void consumerWithoutPrefetchTakesNothingEarlyAndSeesItsOwnSends(Protocol protocol) throws Exception {

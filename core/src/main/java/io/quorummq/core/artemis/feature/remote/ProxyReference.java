@@ -100,7 +100,6 @@ final class ProxyReference extends MessageReferenceImpl {
         Placeholder(Message original) {
             this.size = original.getEncodeSize();
             setMessageID(original.getMessageID());
-            initBuffer(16); // Without a buffer, a message cannot be copied.
         }
 
         @Override

@@ -14,17 +14,19 @@ import org.jspecify.annotations.Nullable;
 public final class ConvertedMessageReference extends GroupFirstMessageReference {
     private static final int SMALL_BYTES_MAX = 4 << 10;
 
+    private final MessageReference stored;
     private volatile @Nullable Message shown;
 
     ConvertedMessageReference(MessageReference stored, Message shown) {
         super(SimpleString.of(""), stored);
+        this.stored = stored;
         this.shown = shown;
     }
 
     @Override
     public Message getMessage() {
         var form = shown;
-        return form == null ? super.getMessage() : form;
+        return form == null ? stored.getMessage() : form; // The superclass would make a copy.
     }
 
     /** Returns whether the converted message uses enough memory to be worth releasing. */

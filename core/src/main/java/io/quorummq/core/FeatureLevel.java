@@ -56,6 +56,9 @@ public interface FeatureLevel {
     /** The level at which a connection consumes the queues of other shards, and a transaction may have branches on them. */
     int REMOTE_CONSUMERS = 5;
 
+    /** The level at which a split can spread its tenant. */
+    int SPREAD_COMMAND = 5;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -58,7 +58,6 @@ public record SplitCommandHandler(
     private static final CommandType<SpreadRequest, Empty> SPREAD_AT_HOME = CommandType.writing(
             "tenant-spread-home", Target.SHARD_LEADER, SpreadRequest.class, Empty.class, Duration.ofSeconds(20));
 
-    private static final int SPREAD_COMMAND_LEVEL = 5;
     private static final int SHOWN_CHARACTERS_MAX = 80;
     private static final int BOUND_CHARACTERS_MAX = 256;
 
@@ -73,9 +72,10 @@ public record SplitCommandHandler(
 
     private CompletableFuture<Empty> spread(SpreadRequest request) throws PeerRejectedException {
         var tenant = checkedTenant(request.tenant());
-        if (!level.allows(SPREAD_COMMAND_LEVEL)) {
-            throw new PeerRejectedException("a split can spread a tenant only at feature level " + SPREAD_COMMAND_LEVEL
-                    + "; upgrade every node, or run 'quorummq tenant set " + tenant + " spread=1' first");
+        if (!level.allows(FeatureLevel.SPREAD_COMMAND)) {
+            throw new PeerRejectedException(
+                    "a split can spread a tenant only at feature level " + FeatureLevel.SPREAD_COMMAND
+                            + "; upgrade every node, or run 'quorummq tenant set " + tenant + " spread=1' first");
         }
         return shards.execute(layout.current().shardOf(tenant), Call.of(SPREAD_AT_HOME, request));
     }

@@ -156,7 +156,7 @@ public final class RemoteNames {
     }
 
     public void deleteAddress(SimpleString address, boolean deletesQueues) throws Exception {
-        client.block(client.earlierSends(address));
+        awaitEarlierSends(address);
         onOwners(address, Frame.Operation.DELETE_ADDRESS, address.toString(), Boolean.toString(deletesQueues));
     }
 
@@ -177,7 +177,7 @@ public final class RemoteNames {
         var isTemporary = queue.isTemporary() && !isShared;
         // The queue may exist if an attempt has failed, or if the client was told too early that it does not.
         var mayExist = new AtomicBoolean(queue.getName().equals(unconfirmed));
-        client.block(client.earlierSends(queue.getAddress()));
+        awaitEarlierSends(queue.getAddress());
         client.await(() -> {
             var arguments = new String[] {queue.toJSON(), Boolean.toString(mayExist.getAndSet(true))};
             return Futures.allOf(queues.shardsOf(queue.getAddress()).stream()
@@ -221,7 +221,7 @@ public final class RemoteNames {
     public void deleteQueue(SimpleString name, boolean isOfSession) throws Exception {
         var operation = isOfSession ? Frame.Operation.DELETE_QUEUE : Frame.Operation.DESTROY_QUEUE;
         var address = client.await(() -> queues.placeConsumer(name, false)).address();
-        client.block(client.earlierSends(address));
+        awaitEarlierSends(address);
         client.await(() -> Futures.allOf(queues.shardsOf(address).stream()
                 .map(shard -> client.request(shard, operation, name.toString())
                         .exceptionallyCompose(failure ->

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.thread.FutureFailure;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 
@@ -15,10 +14,6 @@ final class ShardUnavailableException extends ActiveMQException {
 
     static ShardUnavailableException of(int shard) {
         return new ShardUnavailableException("shard " + shard + " is unavailable");
-    }
-
-    static boolean isCauseOf(Throwable failure) {
-        return FutureFailure.cause(failure) instanceof ShardUnavailableException;
     }
 
     /** Omits the stack trace, because every request fails in this way during a failover. */

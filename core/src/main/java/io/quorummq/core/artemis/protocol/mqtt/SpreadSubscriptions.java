@@ -25,12 +25,13 @@ record SpreadSubscriptions(SubscriptionStore store, TenantResolver owners, Suppl
 
     /** Returns whether this class manages the queue of a subscription. */
     boolean includes(String filter) {
-        if (!owners.hasRanges() || !remote.get().isEnabled()) {
-            return false;
-        }
-        return !ownersOf(filter).equals(List.of(owners.shard()))
-                || (MQTTUtil.isSharedSubscription(filter)
-                        && tenantShards(filter).size() > 1);
+        return reachesOtherShards()
+                && (!ownersOf(filter).equals(List.of(owners.shard()))
+                        || (MQTTUtil.isSharedSubscription(filter) && hasOtherShards(filter)));
+    }
+
+    private boolean reachesOtherShards() {
+        return owners.hasRanges() && remote.get().isEnabled();
     }
 
     private List<Integer> ownersOf(String filter) {
@@ -61,9 +62,7 @@ record SpreadSubscriptions(SubscriptionStore store, TenantResolver owners, Suppl
 
     /** Returns whether subscribers of the filter's topics can be on other shards. */
     boolean hasOtherShards(String filter) {
-        return owners.hasRanges()
-                && remote.get().isEnabled()
-                && tenantShards(filter).size() > 1;
+        return reachesOtherShards() && tenantShards(filter).size() > 1;
     }
 
     /** Returns whether any shard has a subscription of the other kind, shared or not, with the same queue name. */

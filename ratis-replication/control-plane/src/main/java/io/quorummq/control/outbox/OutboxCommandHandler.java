@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 /** Executes the commands that list the outboxes of all shards, and list and discard the messages of one. */
 public record OutboxCommandHandler(Shards shards, ReplicatedLayout layout, FeatureLevel level) implements NodeService {
 
-    private static final CommandType<Empty, OutboxListing> OF_ONE_SHARD = CommandType.reading(
+    public static final CommandType<Empty, OutboxListing> OF_ONE_SHARD = CommandType.reading(
             "outboxes", Target.SHARD_LEADER, Empty.class, OutboxListing.class, Duration.ofSeconds(5));
 
     private static final CommandType<ListRequest, OutboxContents> LIST_MESSAGES = CommandType.reading(

@@ -14,7 +14,7 @@ public enum SplitStep {
     PREPARED,
     /** The tenant belongs to the new shard. Each side deletes the other's data before it serves. */
     DONE,
-    /** Both sides have deleted the other's data. */
+    /** Both sides have deleted the other's data and serve clients. */
     FINISHED,
     /** The tenant stays on the source shard. */
     CANCELLED;

@@ -4,6 +4,7 @@ package io.quorummq.control.split;
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardSplit;
+import io.quorummq.control.outbox.OutboxCommandHandler;
 import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.CommandType;
@@ -83,19 +84,28 @@ final class SplitCoordinator {
             return;
         }
         if (split.step() == SplitStep.COPYING && source.get().step() != SplitStep.PREPARED) {
-            send(Call.of(
-                    DECIDED,
-                    new DecidedRequest(source.get().split().text(), source.get().hash())));
+            var decided =
+                    new DecidedRequest(source.get().split().text(), source.get().hash());
+            track(split, shards.execute(0, Call.of(DECIDED, decided)));
         } else if (isFinished(source) && isFinished(recordOf(shards, split.target(), split))) {
-            send(Call.of(FINISHED, new FinishedRequest(split.text())));
+            var finished = Call.of(FINISHED, new FinishedRequest(split.text()));
+            track(
+                    split,
+                    CompletableFuture.allOf(serving(split.source()), serving(split.target()))
+                            .thenCompose(both -> shards.execute(0, finished)));
         }
     }
 
-    private void send(Call<Empty> call) {
-        report = shards.execute(0, call);
+    /** Fails unless the shard's leader runs its engine. Every version that splits has this command, and it changes nothing. */
+    private CompletableFuture<?> serving(int shard) {
+        return shards.execute(shard, Call.of(OutboxCommandHandler.OF_ONE_SHARD));
+    }
+
+    private void track(ShardSplit split, CompletableFuture<Empty> sent) {
+        report = sent;
         BackgroundTasks.whenDone(report, (response, failure) -> {
             if (failure != null) {
-                LOG.debug("{} failed and will be retried", call.request(), failure);
+                LOG.debug("The report about split {} failed and will be retried", split.number(), failure);
             }
         });
     }

@@ -82,6 +82,27 @@ final class RemoteFailuresTest {
     }
 
     @Test
+    void amqpConsumerIsCreatedAsSoonAsItsOwnerIsBack() throws Exception {
+        for (var round = 0; round < 5; round++) {
+            shards.network = (from, to, request, deliver) -> lost();
+            try (var connection = shards.shard(0).amqp()) {
+                var session = connection.createSession();
+                assertThatThrownBy(() -> session.createConsumer(session.createQueue("far")))
+                        .isInstanceOf(JMSException.class);
+            }
+            shards.network = WORKING;
+
+            try (var connection = shards.shard(0).amqp()) {
+                shards.shard(1).sendTo("far", "round " + round, Duration.ZERO);
+                var session = connection.createSession();
+                assertThat(texts(session.createConsumer(session.createQueue("far")), 1))
+                        .containsExactly("round " + round);
+            }
+            eventually(() -> assertThat(count(1, "far")).isZero());
+        }
+    }
+
+    @Test
     void coreConsumerIsRestoredWhileItsOwnerIsUnavailableAndOutlastsItsQueue() throws Exception {
         var factory = new ActiveMQConnectionFactory(
                 "tcp://127.0.0.1:" + shards.shard(0).port() + "?reconnectAttempts=-1&retryInterval=50");

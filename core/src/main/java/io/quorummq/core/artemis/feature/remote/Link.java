@@ -21,6 +21,9 @@ final class Link {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
     private static final Duration HEARTBEAT_PERIOD = Duration.ofMillis(500);
 
+    /** A failure that takes longer counts as a timeout, whatever reports it. */
+    private static final Duration REJECTION_MAX = Duration.ofSeconds(1);
+
     private static final int PACKET_BYTES_MAX = 1 << 20;
 
     /** Beyond this, consumers get no messages until the link has caught up. */
@@ -40,6 +43,7 @@ final class Link {
 
     private volatile boolean isEstablished;
     private volatile boolean isClosed;
+    private volatile boolean hasTimedOut;
 
     /** Handles the events of a link, one at a time and in order. */
     interface Listener {
@@ -78,6 +82,11 @@ final class Link {
 
     boolean isClosed() {
         return isClosed;
+    }
+
+    /** Returns whether the link was closed because the other end was silent, so that the next attempt may take long too. */
+    boolean hasTimedOut() {
+        return hasTimedOut;
     }
 
     /** Sends a frame unless the link is closed. */
@@ -124,11 +133,13 @@ final class Link {
         unblocked.forEach(ReadyListener::readyForWriting);
         var toOwner = isEstablished ? Packet.Kind.TO_OWNER : Packet.Kind.OPEN;
         var packet = new Packet(isOwner ? Packet.Kind.TO_PROXY : toOwner, context.shard(), id, frames);
+        var begun = System.nanoTime();
         BackgroundTasks.whenDone(context.call(peer, packet), (response, failure) -> {
             if (failure == null) {
                 onPacketSent();
             } else {
                 LOG.debug("Discarding the link to shard {}", peer, failure);
+                hasTimedOut = System.nanoTime() - begun > REJECTION_MAX.toNanos();
                 close();
             }
         });

@@ -8,15 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.jspecify.annotations.Nullable;
 
-/** The links from this shard to the owners that its clients have used. A lost link is replaced in the background. */
+/** The links from this shard to the owners that its clients have used. A lost link is replaced when it is needed, or in the background. */
 final class ProxyLinks {
     private final RemoteContext context;
     private final Runnable onFirstUse;
     private final Map<Integer, ProxyLink> links = new ConcurrentHashMap<>();
 
-    /** The shards whose last link was lost. Requests for them fail at once, until a new link has been accepted. */
-    private final Set<Integer> lost = ConcurrentHashMap.newKeySet();
+    /** The shards whose last link has timed out. Requests for them fail at once, until a new link has been accepted. */
+    private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
 
     ProxyLinks(RemoteContext context, Runnable onFirstUse) {
         this.context = context;
@@ -28,10 +29,22 @@ final class ProxyLinks {
         if (context.isStopping()) {
             return CompletableFuture.failedFuture(ShardUnavailableException.of(shard));
         }
-        var known = links.computeIfAbsent(shard, first -> new ProxyLink(context, shard));
+        var known = links.compute(shard, this::unlessLost);
         onFirstUse.run();
-        var isUsable = !known.link().isClosed() && (known.link().isEstablished() || !lost.contains(shard));
+        var isUsable = known.link().isEstablished() || !silent.contains(shard);
         return isUsable ? work.apply(known) : CompletableFuture.failedFuture(ShardUnavailableException.of(shard));
+    }
+
+    private ProxyLink unlessLost(int shard, @Nullable ProxyLink known) {
+        if (known != null && !known.link().isClosed()) {
+            return known;
+        }
+        if (known != null && known.link().hasTimedOut()) {
+            silent.add(shard);
+        } else {
+            silent.remove(shard);
+        }
+        return new ProxyLink(context, shard);
     }
 
     Optional<Link> find(int shard, long id) {
@@ -48,13 +61,7 @@ final class ProxyLinks {
 
     /** Sends heartbeats and replaces lost links. Must be called several times a second. */
     void check() {
-        links.replaceAll((shard, known) -> {
-            if (!known.link().isClosed()) {
-                return known;
-            }
-            lost.add(shard);
-            return new ProxyLink(context, shard);
-        });
+        links.keySet().forEach(shard -> links.compute(shard, this::unlessLost));
         links.values().forEach(known -> known.link().check());
     }
 

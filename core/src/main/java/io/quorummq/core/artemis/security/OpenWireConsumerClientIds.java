@@ -2,19 +2,23 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.artemis.message.OpenWire;
-import io.quorummq.core.artemis.tenant.TenantResolver;
-import io.quorummq.core.tenant.TenantName;
 import java.util.Arrays;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives an OpenWire consumer the client ID of its connection. Artemis names durable subscriptions and implements
  * no-local with the ID in the consumer's own command, which has no such field before version 10 of the protocol.
  */
 record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManager security) {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenWireConsumerClientIds.class);
     private static final WildcardConfiguration WILDCARDS = new WildcardConfiguration().setAnyWords('>');
 
     /** Completes a {@code ConsumerInfo} command. */
@@ -33,9 +37,9 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
                     CredentialSecurityManager.userOf(connection).orElse(null));
             var asSent = tenant.nameOf(id);
             if (kind.getMethod("getClientId").invoke(consumer) == null
-                    && (exists(tenant, escape(asSent) + "." + escape(name), topics)
+                    && (exists(connection, escape(asSent) + "." + escape(name), topics)
                             // Earlier releases stored the subscription under its name alone, and it may hold messages.
-                            || !exists(tenant, escape(name), topics))) {
+                            || !exists(connection, escape(name), topics))) {
                 setter.invoke(consumer, asSent);
             }
         } else if (!topics.startsWith(OpenWire.ADVISORY_PREFIX)) {
@@ -45,17 +49,30 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
     }
 
     /** A subscription to several topics has a queue for each, with the topic at the end of its name. */
-    private boolean exists(TenantName tenant, String subscription, String topics) {
+    private boolean exists(RemotingConnection connection, String subscription, String topics) {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
         return Arrays.stream(topics.split(",", -1))
                 .map(topic -> WILDCARDS.convert(topic, wildcards))
                 .anyMatch(address -> {
                     var name = topics.contains(",") ? subscription + address : subscription;
-                    var queue = server.locateQueue(TenantResolver.queueOf(tenant, name));
-                    return queue != null
-                            && queue.getRoutingType() == RoutingType.MULTICAST
-                            && queue.getAddress().toString().equals(address);
+                    return find(connection, name)
+                            .filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST
+                                    && queue.getAddress().toString().equals(address))
+                            .isPresent();
                 });
+    }
+
+    /** Asks a session, which adds the tenant's prefix and reaches the other shards. */
+    private Optional<QueueQueryResult> find(RemotingConnection connection, String name) {
+        for (var session : server.getSessions(connection.getID().toString())) {
+            try {
+                return Optional.of(session.executeQueueQuery(SimpleString.of(name)))
+                        .filter(QueueQueryResult::isExists);
+            } catch (Exception e) {
+                LOG.debug("Failed to look up a subscription; creating the consumer will fail likewise", e);
+            }
+        }
+        return Optional.empty();
     }
 
     private static String escape(String part) {

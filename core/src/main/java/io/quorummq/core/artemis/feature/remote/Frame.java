@@ -17,7 +17,9 @@ sealed interface Frame {
         DESTROY_QUEUE,
         CREATE_ADDRESS,
         DELETE_ADDRESS,
-        MQTT
+        MQTT,
+        /** Corrects the routing type of a subscription that is stored as a queue. */
+        MAKE_MULTICAST
     }
 
     /** What happens to a released message. */

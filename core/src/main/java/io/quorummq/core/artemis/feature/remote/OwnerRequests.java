@@ -9,6 +9,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** Queries, creates and deletes the queues and addresses of this shard for a client of another one. */
 record OwnerRequests(RemoteContext context, OwnerSession client) {
@@ -39,6 +40,7 @@ record OwnerRequests(RemoteContext context, OwnerSession client) {
                 session.createSharedQueue(requireOwn(QueueConfiguration.fromJSON(arguments.get(0))));
             case DELETE_QUEUE -> session.deleteQueue(name);
             case DESTROY_QUEUE -> context.server().destroyQueue(name, client.connection());
+            case MAKE_MULTICAST -> makeMulticast(name);
             case CREATE_ADDRESS ->
                 session.createAddress(
                         RemoteAddress.parse(arguments.get(1)).named(requireOwn(name)),
@@ -95,12 +97,27 @@ record OwnerRequests(RemoteContext context, OwnerSession client) {
         var queue = requireOwn(QueueConfiguration.fromJSON(attach.ifMissing()));
         if (queue.isAutoCreated()) {
             var address = context.server().getAddressInfo(queue.getAddress());
-            var isOfTopic = queue.isFqqn() && address != null && address.getRoutingType() == RoutingType.MULTICAST;
-            client.session().checkAutoCreate(isOfTopic ? queue.setRoutingType(RoutingType.MULTICAST) : queue);
+            if (CompositeAddress.isFullyQualified(attach.queue())) {
+                // The JSON form does not say that the name was qualified.
+                queue.setName(attach.queue());
+                if (address != null && address.getRoutingType() != null) {
+                    queue.setRoutingType(address.getRoutingType());
+                }
+            }
+            client.session().checkAutoCreate(queue);
         } else if (queue.isDurable()) {
             client.session().createQueue(queue);
         } else {
             client.session().createSharedQueue(queue);
+        }
+    }
+
+    private void makeMulticast(SimpleString name) throws Exception {
+        var queue = context.server().locateQueue(name);
+        if (queue != null) {
+            context.server()
+                    .updateQueue(
+                            QueueConfiguration.of(queue.getQueueConfiguration()).setRoutingType(RoutingType.MULTICAST));
         }
     }
 

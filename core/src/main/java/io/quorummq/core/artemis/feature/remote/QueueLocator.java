@@ -20,6 +20,7 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
 
 /** Finds a queue among the shards for one client. A subscription is on the shards of its topic, which its name does not tell. */
 final class QueueLocator {
@@ -43,6 +44,9 @@ final class QueueLocator {
                 }
             });
 
+    /** The queue that Artemis would have created last, had it been on this shard. */
+    private volatile @Nullable QueueConfiguration expected;
+
     /**
      * The result of a search.
      *
@@ -64,6 +68,10 @@ final class QueueLocator {
 
     void remember(QueueConfiguration queue) {
         addresses.put(queue.getName(), queue.getAddress());
+    }
+
+    void expect(QueueConfiguration queue) {
+        expected = queue;
     }
 
     void forget(SimpleString name) {
@@ -157,6 +165,12 @@ final class QueueLocator {
                 var queue = QueueConfiguration.of(name)
                         .setRoutingType(RoutingType.ANYCAST)
                         .setAutoCreated(true);
+                var wanted = expected;
+                if (wanted != null
+                        && wanted.getAddress().equals(address)
+                        && wanted.getName().equals(queue.getName())) {
+                    queue.setRoutingType(wanted.getRoutingType()).setFilterString(wanted.getFilterString());
+                }
                 return CompletableFuture.completedFuture(new Placement(address, shardsOf(address), queue.toJSON()));
             }
             return CompletableFuture.failedFuture(

@@ -235,6 +235,17 @@ public final class RemoteNames {
         client.shared().links().forgetTemporaryQueue(client, CompositeAddress.extractQueueName(name));
     }
 
+    /** Corrects the routing type of a subscription that the client consumes. */
+    public void makeMulticast(SimpleString topic, SimpleString queue) throws Exception {
+        addRoutingType(topic, RoutingType.MULTICAST);
+        onOwners(topic, Frame.Operation.MAKE_MULTICAST, queue.toString());
+    }
+
+    /** Notes how the owner is to create a missing queue, if the client's next request is for a consumer of it. */
+    public void expectConsumerOf(QueueConfiguration queue) {
+        queues.expect(queue);
+    }
+
     /** Unsubscribing from a queue that is no subscription fails with the same type of error as a missing queue. */
     private static boolean isKeptFrom(ActiveMQException error) {
         return String.valueOf(error.getMessage()).contains(DeletionRules.NO_SUBSCRIPTION);

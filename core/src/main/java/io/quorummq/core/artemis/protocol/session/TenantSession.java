@@ -241,6 +241,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                         && (shardRules.isRemote(bare) || remoteAt(bare).isPresent())
                         && names.isVisible(bare))) {
             // A producer needs nothing on this shard, and the owner creates a consumer's queue.
+            if (usage.isOpenWire() && queue.isFqqn()) {
+                remote().ifPresent(others -> others.expectConsumerOf(queue));
+            }
             return AutoCreateResult.EXISTED;
         }
         if (isVisible(queue.getAddress())

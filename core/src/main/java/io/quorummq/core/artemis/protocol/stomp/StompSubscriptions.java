@@ -183,7 +183,7 @@ public final class StompSubscriptions {
                 new StompSubscription(
                         id, created.getAck(), queue, true, created.isNoLocal(), created.getConsumerWindowSize()));
         if (existing != null && existing.getRoutingType() == RoutingType.ANYCAST) {
-            repair(queue);
+            repair(topic, queue);
         }
         return start;
     }
@@ -213,7 +213,12 @@ public final class StompSubscriptions {
     }
 
     /** Corrects the routing type of a durable subscription, which may be wrong in existing data. */
-    private void repair(SimpleString name) throws Exception {
+    private void repair(SimpleString topic, SimpleString name) throws Exception {
+        var remote = ((TenantSession) session).remoteAt(topic);
+        if (remote.isPresent()) {
+            remote.get().makeMulticast(topic, name);
+            return;
+        }
         var server = connection.getManager().getServer();
         var local = server.locateQueue(name);
         if (local != null) {

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.openwire.ClassicClient;
+import io.quorummq.testing.RemoteMode;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -55,25 +54,27 @@ final class SharedTenantNode implements AutoCloseable {
 
     /** Runs an operator command and returns its error output, or an empty string on success. */
     String errorOf(String words) {
-        try (var cmq = node.cmq()) {
-            return new SimulatedOperator(node, cmq).runCommand(List.of(words.split(" ")));
-        }
+        return node.errorOf(words);
     }
 
     void command(String words) {
-        assertThat(errorOf(words)).isEmpty();
+        node.command(words);
     }
 
     /** Creates a tenant with the given limits and returns a user of that tenant. */
     User tenant(String limits) {
         var name = "t" + numbers.incrementAndGet();
         command("tenant create " + name + " " + limits);
+        if (node.isRemote()) {
+            node.splitOffLogins(name);
+        }
         return user(name, "");
     }
 
     User user(String tenant, String options) {
         var id = "AKID" + numbers.incrementAndGet();
-        command("credential add " + id + " --secret-key=" + KEY + " --tenant=" + tenant + " " + options);
+        var near = node.isRemote() ? " --near=" + RemoteMode.UNUSED_PREFIX : "";
+        command("credential add " + id + " --secret-key=" + KEY + " --tenant=" + tenant + near + " " + options);
         return new User(tenant, id);
     }
 

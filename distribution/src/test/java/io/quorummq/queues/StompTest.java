@@ -313,8 +313,11 @@ final class StompTest {
 
     @Test
     void durableSubscriptionStoredAsAnycastIsRepaired() throws Exception {
-        var client = connect();
-        client.send("destination:/queue/%1$s\\c\\c%1$sapp.d".formatted(name), "stored");
+        var stored = "destination:/queue/%1$s\\c\\c%1$sapp.d".formatted(name);
+        var client = subscribed(stored + " ack:client");
+        client.send(stored, "stored");
+        client.receive();
+        client.confirm("UNSUBSCRIBE id:1");
 
         client.confirm("SUBSCRIBE id:1 durable-subscription-name:d " + topic);
         client.send(topic, "published");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.CmqClient;
@@ -16,6 +17,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.PortReservation;
 import io.quorummq.node.Node;
 import io.quorummq.system.ReservedPorts;
+import io.quorummq.testing.RemoteMode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -35,6 +37,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
     private final InstanceDirectory home;
     private final SecureRandom random = new SecureRandom();
     private final PortReservation ports;
+    private final boolean isRemote = RemoteMode.isOn();
     private volatile Duration ahead = Duration.ZERO;
     private Node node;
 
@@ -51,6 +54,31 @@ public final class TestNode implements AutoCloseable, InstantSource {
                         ClusterPlan.singleNode(PortSettings.withOffset(ports.offset()), false));
         Files.writeString(home.brokerXml(), brokerXml.apply(Files.readString(home.brokerXml())));
         node = startNode();
+        if (isRemote) {
+            splitOffLogins("default");
+            command("credential set " + CREDENTIAL.secretId() + " --near=" + RemoteMode.UNUSED_PREFIX);
+        }
+    }
+
+    /** Returns whether the node was started in {@link RemoteMode}. */
+    boolean isRemote() {
+        return isRemote;
+    }
+
+    /** Creates the shard that serves a tenant's logins in {@link RemoteMode}. */
+    void splitOffLogins(String tenant) {
+        command("shard split --spread --yes --tenant=" + tenant + " --prefix=" + RemoteMode.UNUSED_PREFIX);
+    }
+
+    /** Runs an operator command and returns its error output, or an empty string on success. */
+    String errorOf(String words) {
+        try (var cmq = cmq()) {
+            return new SimulatedOperator(this, cmq).runCommand(List.of(words.split(" ")));
+        }
+    }
+
+    void command(String words) {
+        assertThat(errorOf(words)).isEmpty();
     }
 
     private Node startNode() {

@@ -26,6 +26,7 @@ import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.testing.RemoteMode;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -123,7 +124,7 @@ public final class TestEngine implements AutoCloseable {
         this.storage = storage();
         this.engine = start();
         if (gateway == null && RemoteMode.isOn()) {
-            this.front = RemoteMode.frontOf(
+            this.front = RemoteFront.of(
                     this, home, other -> new TestEngine(other, settings, engineSettings, clock, edit, null, 1));
         }
     }

@@ -49,6 +49,9 @@ final class Link {
     interface Listener {
         void onFrame(Frame frame) throws Exception;
 
+        /** Follows the last frame of each packet, even if the link was closed meanwhile. */
+        default void onPacketEnd() {}
+
         void onClosed();
     }
 
@@ -174,6 +177,7 @@ final class Link {
             }
             close();
         }
+        listener.onPacketEnd();
         if (isClosed) {
             throw new IllegalStateException("the link was discarded");
         }

@@ -19,6 +19,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Serves the clients of one other shard, for as long as its link lasts. */
 final class OwnerLink implements Link.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerLink.class);
+    private static final int BATCH_DELIVERIES_MAX = 1_000;
 
     private final RemoteContext context;
     private final Branches branches;
@@ -38,6 +40,11 @@ final class OwnerLink implements Link.Listener {
 
     /** The deliveries of each branch that was prepared over this link and has not ended. */
     private final Map<Long, List<Taken>> prepared = new ConcurrentHashMap<>();
+
+    /** The consecutive commits in one phase of the current packet, which share a transaction, and their deliveries. */
+    private final List<Frame.Acknowledge> batch = new ArrayList<>();
+
+    private final List<Taken> batched = new ArrayList<>();
 
     private record Taken(Frame.DeliveryId id, OwnerConsumer consumer, MessageReference ref) {}
 
@@ -69,8 +76,13 @@ final class OwnerLink implements Link.Listener {
 
     @Override
     public void onFrame(Frame frame) throws Exception {
+        if (frame instanceof Frame.Acknowledge acknowledge && acknowledge.transaction() == 0) {
+            addToBatch(acknowledge);
+            return;
+        }
+        commitBatch();
         if (frame instanceof Frame.Acknowledge acknowledge) {
-            respond(acknowledge.call(), context.write(() -> acknowledge(acknowledge)));
+            respond(acknowledge.call(), context.write(() -> prepare(acknowledge)));
         } else if (frame instanceof Frame.Credit credit) {
             withConsumer(credit.consumer(), consumer -> consumer.credit(credit));
         } else if (frame instanceof Frame.Recall recall) {
@@ -88,6 +100,11 @@ final class OwnerLink implements Link.Listener {
         } else {
             onClientFrame(frame);
         }
+    }
+
+    @Override
+    public void onPacketEnd() {
+        commitBatch();
     }
 
     private void onClientFrame(Frame frame) {
@@ -170,7 +187,44 @@ final class OwnerLink implements Link.Listener {
         }
     }
 
-    private void acknowledge(Frame.Acknowledge request) throws Exception {
+    private void addToBatch(Frame.Acknowledge request) {
+        if (batched.size() + request.deliveries().size() > BATCH_DELIVERIES_MAX) {
+            commitBatch();
+        }
+        try {
+            batched.addAll(take(request));
+            batch.add(request);
+        } catch (Exception e) {
+            respond(request.call(), CompletableFuture.failedFuture(e));
+        }
+    }
+
+    private void commitBatch() {
+        if (batch.isEmpty()) {
+            return;
+        }
+        var isAsync = batch.stream().allMatch(Frame.Acknowledge::isAsync);
+        var committed = context.write(() -> {
+            var tx = new TransactionImpl(context.server().getStorageManager()).setAsync(isAsync);
+            acknowledge(batched, tx, tx::commit);
+        });
+        batch.forEach(request -> respond(request.call(), committed));
+        batch.clear();
+        batched.clear();
+    }
+
+    private void prepare(Frame.Acknowledge request) throws Exception {
+        var taken = take(request);
+        var number = request.transaction();
+        var tx = branches.begin(new InternalBranch(link.peer(), number), () -> prepared.remove(number));
+        acknowledge(taken, tx, () -> {
+            prepared.put(number, taken);
+            tx.prepare();
+        });
+    }
+
+    /** Removes all of a request's deliveries from their consumers, or none. */
+    private List<Taken> take(Frame.Acknowledge request) throws Exception {
         var taken = new ArrayList<Taken>(request.deliveries().size());
         for (var id : request.deliveries()) {
             withConsumer(
@@ -182,20 +236,15 @@ final class OwnerLink implements Link.Listener {
             throw new ActiveMQIllegalStateException(
                     "shard " + context.shard() + " has already returned a message of the transaction to its queue");
         }
-        var number = request.transaction();
-        var tx = number == 0
-                ? new TransactionImpl(context.server().getStorageManager()).setAsync(request.isAsync())
-                : branches.begin(new InternalBranch(link.peer(), number), () -> prepared.remove(number));
+        return taken;
+    }
+
+    private static void acknowledge(List<Taken> taken, Transaction tx, RemoteContext.Writes end) throws Exception {
         try {
             for (var one : taken) {
                 one.ref().acknowledge(tx, one.consumer().real());
             }
-            if (number == 0) {
-                tx.commit();
-            } else {
-                prepared.put(number, taken);
-                tx.prepare();
-            }
+            end.run();
         } catch (Exception e) {
             tx.tryRollback();
             throw e;

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.ActiveMQQueueMaxConsumerLimitReached;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** Keeps one proxy attached to the owners of its queue, through their failovers and splits. It is used on the feed's executor. */
 final class Attachments {
@@ -55,7 +56,9 @@ final class Attachments {
     /** Makes one attempt to create a real consumer on each owner. May be called on any thread. */
     CompletableFuture<Void> attach(boolean mayCreate) {
         return client.queues().placeConsumer(request.queue(), mayCreate).thenCompose(place -> {
-            var sent = request.isBrowser()
+            // A new subscription must not get what the client has published before.
+            var isNew = !place.ifMissing().isEmpty() && CompositeAddress.isFullyQualified(request.queue());
+            var sent = request.isBrowser() || isNew
                     ? client.earlierSends(place.address())
                     : CompletableFuture.<Void>completedFuture(null);
             return sent.thenCompose(done -> attach(place));

@@ -81,6 +81,20 @@ final class RemoteFailuresTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messageForAMissingQualifiedQueueCreatesIt(boolean isCore) throws Exception {
+        try (var connection = isCore ? shards.shard(0).core() : shards.shard(0).amqp()) {
+            var session = connection.createSession();
+            var queue = session.createQueue("far-address::far-queue");
+            session.createProducer(queue).send(session.createTextMessage("kept"));
+
+            eventually(() -> assertThat(shards.shard(1).engine().server().locateQueue("far-queue"))
+                    .isNotNull());
+            assertThat(texts(session.createConsumer(queue), 1)).containsExactly("kept");
+        }
+    }
+
     @Test
     void amqpConsumerIsCreatedAsSoonAsItsOwnerIsBack() throws Exception {
         for (var round = 0; round < 5; round++) {

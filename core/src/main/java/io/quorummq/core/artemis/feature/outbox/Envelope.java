@@ -54,7 +54,7 @@ record Envelope(
         var origin = isDeadLetter && !isExtraCopy ? message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS) : null;
         return new Envelope(
                 mark,
-                context.getAddress(message),
+                isClient ? qualified(context.getAddress(message), message) : context.getAddress(message),
                 new Routing(context.getRoutingType(), !isClient || message.getRoutingType() != null),
                 context.isDuplicateDetection() && !isDeadLetter,
                 MessageMapper.dueMillis(message),
@@ -62,6 +62,12 @@ record Envelope(
                 Objects.toString(origin, ""),
                 EncodedMessage.of(message),
                 HopCount.of(context.getTransaction()));
+    }
+
+    /** A session leaves the queue's name only in the message, and the owner needs it to create a missing queue. */
+    private static SimpleString qualified(SimpleString address, Message message) {
+        var named = message.getAddressSimpleString();
+        return named != null && CompositeAddress.extractAddressName(named).equals(address) ? named : address;
     }
 
     ForwardMode mode() {

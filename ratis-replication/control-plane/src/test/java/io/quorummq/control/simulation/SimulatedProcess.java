@@ -13,6 +13,7 @@ import io.quorummq.control.leadership.LeaderDirectory;
 import io.quorummq.control.leadership.TransferHandler;
 import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
+import io.quorummq.control.outbox.OutboxCommandHandler;
 import io.quorummq.control.placement.MoveExecutor;
 import io.quorummq.control.placement.NewShardCheck;
 import io.quorummq.control.placement.NodeReporter;
@@ -24,11 +25,13 @@ import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.protocol.AutoSplitStatus;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.MachineInfo;
+import io.quorummq.control.protocol.OutboxListing;
 import io.quorummq.control.replica.DataReplicas;
 import io.quorummq.control.replica.ManagedReplica;
 import io.quorummq.control.replica.ReplicaContext;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.NodeServices;
+import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.control.shard.ReplicaSpec;
 import io.quorummq.control.shard.Shard;
@@ -125,6 +128,7 @@ final class SimulatedProcess {
         tenants = new TenantPlacement(shards, layout, id -> Optional.empty(), scheduler);
         var list = new ArrayList<NodeService>(
                 List.of(layout, newShardCheck, dataReplicas, splits, leaders, firstElection, tenants));
+        list.add(new EmptyOutboxes());
         list.addAll(decisions(newShardCheck));
         services = new NodeServices(list, shards, new SimpleMeterRegistry());
     }
@@ -263,6 +267,16 @@ final class SimulatedProcess {
                 .findAny()
                 .map(shard ->
                         CompletableFuture.completedFuture(request).thenComposeAsync(shard.commands()::call, scheduler));
+    }
+
+    /** Responds to the command with which a split checks that a shard serves. */
+    private static final class EmptyOutboxes implements NodeService {
+        @Override
+        public List<CommandHandler<?, ?>> commands() {
+            return List.of(CommandHandler.immediate(
+                    OutboxCommandHandler.OF_ONE_SHARD,
+                    (request, context) -> new OutboxListing(List.of(), 0, List.of())));
+        }
     }
 
     /** Does for a simulated group and engine what {@code ShardReplica} does for the real ones. */

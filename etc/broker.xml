@@ -117,6 +117,7 @@
         <property key="interval-seconds" value="${quorummq.backup.interval.seconds:86400}"/>
         <property key="start-time" value="${quorummq.backup.start.time:}"/>
         <property key="keep" value="${quorummq.backup.keep:7}"/>
+        <property key="archive-seconds" value="${quorummq.backup.archive.seconds:0}"/>
       </broker-plugin>
     </broker-plugins>
   </core>

@@ -88,6 +88,28 @@ groups:
         annotations:
           summary: 'Scheduled backups fail on {{ $labels.instance }}'
           description: 'Run "quorummq cluster status" to see the cause.'
+      - alert: QuorumMQArchiveLagging
+        expr: quorummq_archive_lag_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The log archive of {{ $labels.instance }} is behind'
+          description: 'Run "quorummq cluster status" to see the cause.'
+      # Every node reports the same standby. A node without one reports NaN, which no comparison selects.
+      - alert: QuorumMQStandbyLagging
+        expr: min by (job) (quorummq_standby_lag_seconds >= 0) > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The standby site is more than a minute behind
+          description: 'A promotion would lose that much. Run "quorummq standby status" to see the cause.'
+      - alert: QuorumMQStandbyNodeMissing
+        expr: min by (job) (quorummq_standby_missing_nodes >= 0) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A node of the standby site does not follow the primary
+          description: 'Run "quorummq standby status" to see the cause.'
   - name: quorummq-nodes
     rules:
       - alert: QuorumMQDiskLow

@@ -77,6 +77,41 @@ tests:
               summary: Scheduled backups fail on n1
               description: Run "quorummq cluster status" to see the cause.
 
+  - name: an archive and a standby stay behind, while one node that cannot reach its standby raises nothing
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_archive_lag_seconds{job="quorummq", instance="n1"}', values: 0+60x30}
+      - {series: 'quorummq_archive_lag_seconds{job="quorummq", instance="n2"}', values: NaN}
+      - {series: 'quorummq_standby_lag_seconds{job="quorummq", instance="n1"}', values: 0+60x30}
+      - {series: 'quorummq_standby_missing_nodes{job="quorummq", instance="n1"}', values: 3x30}
+      - {series: 'quorummq_standby_lag_seconds{job="other", instance="n1"}', values: 0+60x30}
+      - {series: 'quorummq_standby_lag_seconds{job="other", instance="n2"}', values: 0.4x30}
+      - {series: 'quorummq_standby_missing_nodes{job="other", instance="n1"}', values: 3x30}
+      - {series: 'quorummq_standby_missing_nodes{job="other", instance="n2"}', values: 0x30}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: QuorumMQArchiveLagging
+        exp_alerts:
+          - exp_labels: {job: quorummq, instance: n1, severity: warning}
+            exp_annotations:
+              summary: The log archive of n1 is behind
+              description: Run "quorummq cluster status" to see the cause.
+      - eval_time: 10m
+        alertname: QuorumMQStandbyLagging
+        exp_alerts:
+          - exp_labels: {job: quorummq, severity: critical}
+            exp_annotations:
+              summary: The standby site is more than a minute behind
+              description: A promotion would lose that much. Run "quorummq standby status" to see the cause.
+      - {eval_time: 10m, alertname: QuorumMQStandbyNodeMissing, exp_alerts: []}
+      - eval_time: 20m
+        alertname: QuorumMQStandbyNodeMissing
+        exp_alerts:
+          - exp_labels: {job: quorummq, severity: warning}
+            exp_annotations:
+              summary: A node of the standby site does not follow the primary
+              description: Run "quorummq standby status" to see the cause.
+
   - name: one consumer stays stuck and another recovers, a timeout expires once, and a pause outlasts a failover
     interval: 1m
     input_series:

@@ -28,6 +28,7 @@ import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
 import io.quorummq.cli.queue.TraceCommand;
+import io.quorummq.cli.standby.StandbyCommand;
 import io.quorummq.cli.topic.PublishCommand;
 import io.quorummq.cli.topic.SubscriptionCommand;
 import io.quorummq.cli.topic.TopicCommand;
@@ -102,6 +103,7 @@ public final class Main {
         }
         all.put("backup", () -> new BackupCommand(new PeerConnector()));
         all.put("restore", RestoreCommand::new);
+        all.put("standby", () -> new StandbyCommand(new PeerConnector(), CLOCK, RANDOM));
         all.put("import", () -> new ImportCommand(CLOCK));
         all.put("class-archive", ClassArchiveCommand::new);
         all.put("completion", CompletionCommand::new);

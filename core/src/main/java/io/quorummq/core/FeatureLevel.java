@@ -59,6 +59,9 @@ public interface FeatureLevel {
     /** The level at which a split can spread its tenant. */
     int SPREAD_COMMAND = 5;
 
+    /** The level at which logs record their dependencies and are shipped, and at which a shard can be recovered. */
+    int DISASTER_RECOVERY = 5;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

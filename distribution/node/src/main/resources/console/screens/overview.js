@@ -136,13 +136,24 @@ function nodeCard(node, status, session) {
     <//>`;
 }
 
+function standbyCard(standby) {
+  const facts = {
+    Lag: `${standby.seconds.toFixed(1)} s, ${bytes(standby.bytes)}`,
+    Following: `${standby.following} of ${count(standby.nodes, "node")}`,
+  };
+  return html`<${Card} title="Standby site"><${Facts} of=${facts} /><//>`;
+}
+
 export function Overview({ cluster, session }) {
   const overview = useQuery("DescribeOverview");
   const about =
     overview.data && ["queue", "topic", "connection"].map((noun) => count(overview.data[`${noun}s`], noun)).join(" · ");
   const nodes = (status) => html`
     <${Attention} status=${status} overview=${overview} session=${session} />
-    <div class="columns">${nodesOf(status).map((node) => nodeCard(node, status, session))}</div>`;
+    <div class="columns">
+      ${nodesOf(status).map((node) => nodeCard(node, status, session))}
+      ${status.standby && standbyCard(status.standby)}
+    </div>`;
   return html`
     <${Heading} title="Overview" about=${about} />
     <${Answered} query=${cluster}>${nodes}<//>

@@ -70,6 +70,16 @@ public final class ShardedCluster implements AutoCloseable {
         }
     }
 
+    private ShardedCluster(Path directory, int offset) {
+        this.directory = directory;
+        this.offset = offset;
+    }
+
+    /** Reserves the ports for a cluster whose instance directories a command will create. */
+    public static ShardedCluster planned(Path directory, int nodes) throws IOException {
+        return new ShardedCluster(directory, ReservedPorts.offset(nodes));
+    }
+
     /** Creates a cluster and returns when all of its nodes are ready. */
     public static ShardedCluster started(Path directory, int nodes, int shards) throws IOException {
         var cluster = new ShardedCluster(directory, nodes, shards);
@@ -154,8 +164,10 @@ public final class ShardedCluster implements AutoCloseable {
     }
 
     public ClusterStatus status() {
-        return JsonCodec.parse(
-                commandOn(runningNodes().get(0), "cluster", "status", "--json").output(), ClusterStatus.class);
+        var output =
+                commandOn(runningNodes().get(0), "cluster", "status", "--json").output();
+        // A note on stderr comes first if the leader is not ready to report the placement.
+        return JsonCodec.parse(output.substring(Math.max(0, output.indexOf('{'))), ClusterStatus.class);
     }
 
     /** Returns the placement of the replicas. The command must succeed. */

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
  *     self-healing off
  * @param copyBytesPerSecond the rate at which a new replica copies the files of its shard; zero means unlimited
  * @param copyDiskPercentMax the disk usage that a node must not exceed by receiving a new replica
+ * @param retainedLogBytes the size up to which a replica retains its log for an archive or a standby that is behind
  */
 public record ReplicationSettings(
         RaftSettings raft,
@@ -34,7 +35,8 @@ public record ReplicationSettings(
         Duration healAfter,
         long copyBytesPerSecond,
         int copyDiskPercentMax,
-        AutoSplitSettings autoSplit) {
+        AutoSplitSettings autoSplit,
+        long retainedLogBytes) {
     /** The maximum number of shards, each of which has a replica on every node. */
     public static final int SHARDS_MAX = LoginRouting.SHARDS_MAX;
 
@@ -80,6 +82,7 @@ public record ReplicationSettings(
         var copyRate = read.number("copy-megabytes-per-second", 50, 0, 10_000) * MEGABYTE;
         var copyDiskPercentMax = read.integer("copy-disk-percent-max", 80, 1, 100);
         var autoSplit = AutoSplitSettings.of(read);
+        var retainedLog = read.number("retained-log-megabytes", 2048, 0, 1 << 24) * MEGABYTE;
         read.rejectUnknownKeys();
         return new ReplicationSettings(
                 raft,
@@ -92,7 +95,8 @@ public record ReplicationSettings(
                 healAfter,
                 copyRate,
                 copyDiskPercentMax,
-                autoSplit);
+                autoSplit,
+                retainedLog);
     }
 
     /** Returns the relay port of a node that has the given peer port and does not set its relay port. */
@@ -106,6 +110,11 @@ public record ReplicationSettings(
     public static int shardPort(int peerPort, int shard) {
         var distance = shard == 0 ? 0 : RELAY_PORT_DISTANCE + shard * SHARD_PORT_DISTANCE;
         return peerPort + distance <= PORT_MAX ? peerPort + distance : peerPort - distance;
+    }
+
+    /** Returns the port on which a node with the given peer port listens for the other site. It follows the shard ports. */
+    public static int standbyPort(int peerPort) {
+        return shardPort(peerPort, SHARDS_MAX);
     }
 
     private static OptionalInt ifSet(int port) {

@@ -66,6 +66,14 @@ public record Tenant(
         return ranges.shards(shard);
     }
 
+    /**
+     * Returns whether the record of a shard that owns a part of this tenant knows of no split, although one has given or
+     * left it that part.
+     */
+    public boolean isLostIn(Tenant record, int owner) {
+        return record.ranges.isEmpty() && (record.shard < owner || (record.shard == owner && !ranges.isEmpty()));
+    }
+
     /** Returns the limit for a quota, or {@link Quota#NONE} if none was set. */
     public long limit(Quota quota) {
         var limit = limits.get(quota);

@@ -65,7 +65,14 @@ public interface TenantOwnership {
     CompletionStage<Void> mergeRanges(Tenant tenant);
 
     /**
-     * Replaces the limits in the record of a part with those in the record of the tenant's home. Has no effect on the
+     * Gives a data shard the record of the default tenant or of a spread tenant that only a split would have given it,
+     * if it has lost that with its data. The call may be repeated, and may arrive late.
+     *
+     * @return whether the record was stored, in which case the engine must be restarted
+     */
+    CompletionStage<Boolean> restorePart(Tenant tenant);
+
+    /** Replaces the limits in the record of a part with those in the record of the tenant's home. Has no effect on the
      * home itself, or unless this shard owns a part of the same tenant, and stores nothing if the limits are equal.
      */
     CompletionStage<Void> copyLimits(Tenant home);

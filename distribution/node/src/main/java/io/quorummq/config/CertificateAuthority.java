@@ -87,6 +87,19 @@ public final class CertificateAuthority {
         return new CertificateAuthority(certificate, pem(certificate), pair.getPrivate(), clock, random);
     }
 
+    /** A key, its certificate and that of its CA, in PEM format. */
+    public record Issued(String authority, String certificate, String key) {}
+
+    /** Issues a certificate that is valid for ten years, from a CA whose key is then discarded. */
+    public static Issued issueShared(UUID id, String name, InstantSource clock, SecureRandom random) {
+        var authority = create(id, clock, random);
+        var pair = newPair(random);
+        return new Issued(
+                authority.trusted,
+                authority.certify(name, name, pair.getPublic(), AUTHORITY_LIFE),
+                pem(pkcs8(pair.getPrivate())));
+    }
+
     private static X509CertificateHolder selfSignedCertificate(
             X500Name name, PublicKey key, PrivateKey signing, InstantSource clock, SecureRandom random) {
         try {
@@ -149,9 +162,13 @@ public final class CertificateAuthority {
 
     /** Returns a certificate in PEM format for a public key that the node generated itself. */
     public String certify(String label, String host, PublicKey holder) {
+        return certify(label, host, holder, NODE_LIFE);
+    }
+
+    private String certify(String label, String host, PublicKey holder, Duration life) {
         try {
             var extensions = new JcaX509ExtensionUtils();
-            var builder = builder(certificate.getSubject(), name(label), holder, NODE_LIFE, clock, random)
+            var builder = builder(certificate.getSubject(), name(label), holder, life, clock, random)
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                     .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {

@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +107,50 @@ public final class ClusterInitializer {
                                 withShards(homes.brokerXml(node.ports()), plan.shards()),
                                 homes.logConfiguration(),
                                 credentials)));
+        return write(instances, clusterId, plan, places);
+    }
+
+    /**
+     * Creates the instance directories of a standby site. They get the configuration of an existing instance, but are a
+     * cluster of their own, without bootstrap tokens.
+     *
+     * @param hasSubdirectories false to create a single node directly in the directory
+     */
+    public List<InstanceDirectory> createStandby(
+            InstanceDirectory existing, Path directory, ClusterPlan plan, boolean hasSubdirectories) {
+        homes.requireEmpty(directory);
+        var labels = new LinkedHashMap<NodeAddress, String>();
+        ClusterConfiguration.read(existing.cluster())
+                .nodes()
+                .forEach((label, address) -> labels.put(address, label + " of the primary"));
+        plan.addresses().forEach((label, address) -> {
+            if (labels.containsKey(address)) {
+                throw new ConfigurationException(
+                        "standby node " + label + " and node " + labels.get(address) + " both use " + address
+                                + "; choose other hosts with --node, or other ports with --port-offset");
+            }
+            labels.put(address, label + " of the standby");
+        });
+        ClusterPlan.requireReachable(labels);
+        var clusterId = uuid();
+        var instances = new LinkedHashMap<String, InstanceSpec>();
+        plan.nodes()
+                .forEach((label, node) -> instances.put(
+                        label,
+                        new InstanceSpec(
+                                new ClusterConfiguration(clusterId, label, plan.addresses()),
+                                null,
+                                PortPlaceholders.of(text(existing.brokerXml())).with(node.ports()),
+                                text(existing.logConfiguration()),
+                                CredentialFile.open(existing.credentials(), System::nanoTime)
+                                        .list())));
+        var made = write(instances, clusterId, plan, label -> hasSubdirectories ? directory.resolve(label) : directory);
+        made.forEach(home -> ArtemisInstance.copySupportingFiles(existing, home));
+        return made;
+    }
+
+    private List<InstanceDirectory> write(
+            Map<String, InstanceSpec> instances, UUID clusterId, ClusterPlan plan, Function<String, Path> places) {
         var authority = plan.isTls() ? CertificateAuthority.create(clusterId, clock, random) : null;
         var made = new ArrayList<InstanceDirectory>();
         instances.forEach((label, instance) -> {

@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +36,7 @@ public final class InstanceDirectoryLock implements AutoCloseable {
                     "cannot open " + home.lock() + ", the lock file of the instance directory: " + e, e);
         }
         try {
-            var lock = tryLock(channel);
+            var lock = tryLock(channel, false);
             if (lock == null) {
                 var holder = text(channel);
                 throw new ConfigurationException("the instance directory " + home.directory()
@@ -52,9 +54,29 @@ public final class InstanceDirectoryLock implements AutoCloseable {
         }
     }
 
-    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+    /**
+     * Keeps a node from starting without changing any file, so that the directory may be read-only. Fails if a node is
+     * running, and returns empty if none ever has.
+     */
+    public static Optional<InstanceDirectoryLock> forReading(InstanceDirectory home) {
         try {
-            return channel.tryLock();
+            var channel = FileChannel.open(home.lock(), StandardOpenOption.READ);
+            if (tryLock(channel, true) == null) {
+                throw closeOnFailure(
+                        channel,
+                        new ConfigurationException("the node in " + home.directory() + " is running: stop it first"));
+            }
+            return Optional.of(new InstanceDirectoryLock(channel));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot lock " + home.lock() + ": " + e, e);
+        }
+    }
+
+    private static @Nullable FileLock tryLock(FileChannel channel, boolean isShared) throws IOException {
+        try {
+            return channel.tryLock(0, Long.MAX_VALUE, isShared);
         } catch (OverlappingFileLockException heldByThisProcess) {
             return null;
         }

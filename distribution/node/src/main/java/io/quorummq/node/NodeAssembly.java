@@ -36,6 +36,9 @@ import io.quorummq.control.placement.PlacementMeters;
 import io.quorummq.control.placement.ShardCommandHandler;
 import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.placement.tenant.UsageExchange;
+import io.quorummq.control.recovery.LogShipper;
+import io.quorummq.control.recovery.RestorePause;
+import io.quorummq.control.recovery.ShardRecoveryHandler;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.routing.GatewayMeters;
 import io.quorummq.control.service.NodeService;
@@ -55,6 +58,7 @@ import io.quorummq.node.monitoring.DiskSpaceMonitor;
 import io.quorummq.node.monitoring.MemoryMonitor;
 import io.quorummq.node.monitoring.ShardMeters;
 import io.quorummq.node.monitoring.TlsMonitor;
+import io.quorummq.node.standby.PrimarySite;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.IdentityFiles;
@@ -88,6 +92,8 @@ final class NodeAssembly {
     private final LeaderBalancer balancer;
     private final FeatureLevelMonitor levels;
     private final BackupHandler backups;
+    private final LogShipper shipper;
+    private final PrimarySite site;
     private final ServingState serving;
     private final NodeServices services;
 
@@ -128,9 +134,24 @@ final class NodeAssembly {
                 clockSkew,
                 admin,
                 () -> services().warnings());
+        shipper = new LogShipper(
+                shards, layout, peers, node.scheduler(), node.settings().retainedLogBytes());
+        site = new PrimarySite(
+                node.home(),
+                node.address(),
+                new PrimarySite.Components(shards, layout, metadata.level(), shipper, peers),
+                shared.ports().router()::isReady,
+                node.wall());
         verifier = new ReplicaVerifier(self, peers);
         reports = new ClusterReports(
-                self, shards, layout, status::collectorOf, verifier, management.splitCommands()::lastSplit, peers);
+                self,
+                shards,
+                layout,
+                status::collectorOf,
+                verifier,
+                management.splitCommands()::lastSplit,
+                site::lag,
+                peers);
         balancer = new LeaderBalancer(
                 self, shards, layout, reports::status, node.settings().leaderBalanceDelay(), System::nanoTime);
         levels = new FeatureLevelMonitor(
@@ -159,6 +180,7 @@ final class NodeAssembly {
                 admin,
                 NodeService.closing(shared.pusher()::close),
                 node,
+                site,
                 new NodeLogins(node, metadata.applied()::effective, metadata.credentials(), metadata.level()));
     }
 
@@ -217,6 +239,17 @@ final class NodeAssembly {
                 tenants,
                 new UsageExchange(shards, layout),
                 shared.transport(),
+                shipper,
+                new ShardRecoveryHandler(
+                        node.cluster().clusterId(),
+                        node.home().data(),
+                        shards,
+                        layout,
+                        level,
+                        management.propagation(),
+                        peers,
+                        node.scheduler()),
+                new RestorePause(shards),
                 new OutboxCommandHandler(shards, layout, level),
                 new RemoteConsumerService(self, shards, layout, level));
     }
@@ -241,7 +274,7 @@ final class NodeAssembly {
     private List<NodeService> work() {
         return List.of(
                 backups,
-                new NodeBackups(node, metadata, shards, shared.ports().router(), backups, backupProgress),
+                new NodeBackups(node, metadata, shards, shared.ports().router(), backups, backupProgress, shipper),
                 cmq,
                 new PeriodicTaskRunner(() -> services().periodicTasks(), System::nanoTime),
                 serving);
@@ -284,7 +317,7 @@ final class NodeAssembly {
                 metadata,
                 ClientPorts.of(node, metadata),
                 splits,
-                new PeerShardTransport(shards, metadata.layout(), peers),
+                new PeerShardTransport(shards, metadata.layout(), metadata.level(), peers),
                 pusher,
                 disk);
     }
@@ -401,6 +434,10 @@ final class NodeAssembly {
 
     TlsMonitor tls() {
         return tls;
+    }
+
+    PrimarySite site() {
+        return site;
     }
 
     ServingState serving() {

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.control.backup.BackupHandler;
 import io.quorummq.control.backup.BackupProgress;
 import io.quorummq.control.protocol.ScheduledBackupStatus;
+import io.quorummq.control.recovery.LogShipper;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
@@ -17,6 +18,7 @@ import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupScheduler;
 import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.node.backup.BackupWriter;
+import io.quorummq.node.backup.LogArchiver;
 import io.quorummq.replication.backup.WriteGuard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,10 +27,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Assembles the scheduled backups, and runs the scheduler on its own thread. */
+/** Assembles the scheduled backups and the log archive, and runs the scheduler on its own thread. */
 final class NodeBackups implements BackupWriter, NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBackups.class);
     private static final Duration CHECK_PERIOD_MAX = Duration.ofSeconds(10);
@@ -41,6 +44,7 @@ final class NodeBackups implements BackupWriter, NodeService {
     private final BackupProgress progress;
     private final BackupHandler handler;
     private final Optional<BackupScheduler> scheduler;
+    private final Optional<LogArchiver> archiver;
     private final ScheduledExecutorService timer = Threads.timer("backup-scheduler");
 
     NodeBackups(
@@ -49,7 +53,8 @@ final class NodeBackups implements BackupWriter, NodeService {
             Shards shards,
             ClientRouter router,
             BackupHandler handler,
-            BackupProgress progress) {
+            BackupProgress progress,
+            LogShipper shipper) {
         this.node = node;
         this.metadata = metadata;
         this.router = router;
@@ -62,6 +67,10 @@ final class NodeBackups implements BackupWriter, NodeService {
         var peers = new BackupPeers(self, shards.metadata()::members, metadata.level(), node.peers());
         scheduler = settings.directory().isPresent()
                 ? Optional.of(new BackupScheduler(self, cluster, settings, this, peers::ask, node.wall()))
+                : Optional.empty();
+        archiver = settings.archives()
+                ? Optional.of(new LogArchiver(
+                        self, cluster, settings, this, shipper.sourceFor("the archive of " + self), node.wall()))
                 : Optional.empty();
     }
 
@@ -82,6 +91,7 @@ final class NodeBackups implements BackupWriter, NodeService {
             BackgroundTasks.after(timer, Duration.ZERO, enabled::check);
             BackgroundTasks.every(timer, period, enabled::check);
         });
+        archiver.ifPresent(enabled -> enabled.start(metadata.level()));
     }
 
     @Override
@@ -107,7 +117,9 @@ final class NodeBackups implements BackupWriter, NodeService {
 
     @Override
     public List<String> warnings() {
-        return progress.problem().or(this::scheduleProblem).map(problem -> node.self() + ": " + problem).stream()
+        return Stream.of(progress.problem().or(this::scheduleProblem), archiver.flatMap(LogArchiver::problem))
+                .flatMap(Optional::stream)
+                .map(problem -> node.self() + ": " + problem)
                 .toList();
     }
 
@@ -130,6 +142,13 @@ final class NodeBackups implements BackupWriter, NodeService {
                 .description("1 if this node cannot read its backup directory, or failed to write its last scheduled"
                         + " backup or to delete an old one, otherwise 0")
                 .register(registry);
+        Gauge.builder(
+                        "quorummq.archive.lag.seconds",
+                        () -> archiver.map(enabled -> enabled.lag().toMillis() / 1e3)
+                                .orElse(Double.NaN))
+                .description(
+                        "Age of the oldest confirmed write that this node's log archive may lack; NaN without an archive")
+                .register(registry);
     }
 
     private double ageSeconds() {
@@ -143,6 +162,7 @@ final class NodeBackups implements BackupWriter, NodeService {
     @Override
     public void close() {
         scheduler.ifPresent(BackupScheduler::stop);
+        archiver.ifPresent(LogArchiver::close);
         timer.shutdown();
         if (status().state() != ScheduledBackupStatus.State.WRITING) {
             return;

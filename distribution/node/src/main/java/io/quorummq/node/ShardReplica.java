@@ -6,18 +6,22 @@ import io.quorummq.control.layout.PlacementPolicy;
 import io.quorummq.control.membership.LocalNodeIdentity;
 import io.quorummq.control.metadata.LeaderInitializer;
 import io.quorummq.control.outbox.PeerShardTransport;
+import io.quorummq.control.recovery.RestorePause;
 import io.quorummq.control.replica.ManagedReplica;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.ActiveBroker;
+import io.quorummq.control.shard.LeaderBrokerLifecycle;
 import io.quorummq.control.shard.ReplicaSpec;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.ShardCommands;
+import io.quorummq.control.shard.ShardEngine;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.control.split.Splits;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.node.monitoring.DiskSpaceMonitor;
 import io.quorummq.node.monitoring.LeaderHeapCheck;
 import io.quorummq.node.monitoring.PeerLivenessLog;
+import io.quorummq.node.standby.ShardSeal;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
@@ -69,7 +73,17 @@ final class ShardReplica implements ManagedReplica {
                         port,
                         node.settings().raft().electionTimeoutMax()),
                 node.wall(),
-                this::broker,
+                new LeaderBrokerLifecycle.BrokerPreparer() {
+                    @Override
+                    public ShardEngine prepare(LeaderFiles files) throws Exception {
+                        return broker(files);
+                    }
+
+                    @Override
+                    public boolean isSealed(LeaderFiles files) throws IOException {
+                        return ShardSeal.holds(files, cluster.clusterId());
+                    }
+                },
                 () -> isHolder(number, cluster.self()),
                 shared.handlers(),
                 node.peers().withCallStreams(() -> shared.metadata().level().allows(FeatureLevel.CALL_STREAMS)),
@@ -157,8 +171,10 @@ final class ShardReplica implements ManagedReplica {
                 node.random(),
                 featureLevel());
         broker.serveBehind(shared.ports().gateway(), shard.number());
-        broker.outboxes().connect(shared.transport());
-        broker.remote().connect(shared.transport());
+        shared.transport().connect(broker, shard.number(), files);
+        if (RestorePause.appliesTo(files)) {
+            broker.pauseAfterRestore();
+        }
         broker.pushTo(shared.pusher().withClock(shard.queueClock()));
         return broker;
     }

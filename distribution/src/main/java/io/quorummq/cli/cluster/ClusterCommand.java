@@ -95,7 +95,7 @@ public final class ClusterCommand implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "missing subcommand: status, plan, add, drain, remove, replace, copies, zone, maintenance, auto-split,"
-                        + " transfer, verify or renew-certificates");
+                        + " transfer, resume, verify or renew-certificates");
     }
 
     @Command(
@@ -397,12 +397,42 @@ public final class ClusterCommand implements Runnable {
             @Mixin HomeOption home,
             @Parameters(paramLabel = "ID", description = "ID of the node to remove") String label) {
         try (var session = connector.open(home.home())) {
+            warnIfNeededForMajority(session, label);
             session.client().call(Call.of(AdminCommands.REMOVE, new NodeRequest(label)));
             var cluster = session.cluster();
             if (!label.equals(cluster.self()) && cluster.nodes().containsKey(label)) {
                 cluster.without(label).write(home.home().cluster());
             }
             out().println("Removed " + label);
+        }
+    }
+
+    private void warnIfNeededForMajority(ClusterConnector.Session session, String label) {
+        for (var shard : session.client().call(AdminCommands.status(false)).shards()) {
+            if (!shard.shard().equals("0")
+                    && shard.leader() == null
+                    && shard.replica(label).isPresent()) {
+                spec.commandLine()
+                        .getErr()
+                        .println("warning: shard " + shard.shard() + " has no leader, and may need the replica on "
+                                + label
+                                + " to regain its majority. Keep that node's data. If it is lost for good, run 'quorummq shard recover "
+                                + shard.shard() + "' next");
+            }
+        }
+    }
+
+    @Command(
+            name = "resume",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Resume deliveries, pushes, bridges, expiry and retention after 'restore --until'. Clients reconnect once.")
+    void resume(@Mixin HomeOption home) {
+        try (var session = connector.open(home.home())) {
+            out().println(
+                            session.client().call(Call.of(AdminCommands.RESUME))
+                                    ? "Resumed the cluster"
+                                    : "The cluster is not paused");
         }
     }
 

@@ -8,6 +8,7 @@ import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.control.protocol.VerifyReport.ReplicaReport;
+import io.quorummq.control.shard.Shard;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,19 @@ final class ClusterReportPrinter {
             rows.add(HEADING);
             shard.replicas().forEach(replica -> rows.add(row(replica)));
             table(rows, out);
+        }
+        var standby = status.standby();
+        if (standby != null) {
+            out.println(String.format(
+                    Locale.ROOT,
+                    "standby: %.1f s and %,d bytes behind, %d of %d nodes following",
+                    standby.seconds(),
+                    standby.bytes(),
+                    standby.following(),
+                    standby.nodes()));
+        }
+        if (!status.hasLeader()) {
+            out.println("A shard without a leader needs a majority of its replicas. " + Shard.RECOVERY_HINT);
         }
         status.warnings().forEach(warning -> out.println("warning: " + warning));
     }

@@ -60,7 +60,8 @@ public final class ShardCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "missing subcommand: list, add, split, outboxes, outbox, discard or resolve");
+                spec.commandLine(),
+                "missing subcommand: list, add, split, recover, outboxes, outbox, discard or resolve");
     }
 
     @Command(
@@ -179,6 +180,17 @@ public final class ShardCommand implements Runnable {
         }
         var done = request.outcome() == ResolveRequest.Outcome.COMMIT ? "Committed" : "Rolled back";
         spec.commandLine().getOut().println(done + " branch " + request.branch() + " on shard " + request.shard());
+    }
+
+    @Command(
+            name = "recover",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Continue a data shard that has lost most of its replicas for good, while the other shards keep serving. This can lose or repeat messages.")
+    int recover(@Mixin HomeOption home, @Mixin RecoverOptions recovery) throws InterruptedException {
+        try (var session = connector.open(home.home())) {
+            return recovery.run(session, spec.commandLine(), prompt, poller);
+        }
     }
 
     @Command(

@@ -3,10 +3,8 @@ package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.control.protocol.AdminCommands;
-import io.quorummq.control.protocol.AdminRequests.BackupRequest;
-import io.quorummq.control.protocol.Call;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.replication.backup.BackupFiles;
 import java.io.IOException;
@@ -18,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The {@code backup} command, which writes an online backup of a running cluster from any of its nodes. */
+/** The {@code backup} command, which backs up a running cluster from any of its nodes, or the files of stopped nodes. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
@@ -41,6 +39,9 @@ public final class BackupCommand implements Runnable {
             description = "Write nothing, but check that the existing backup in DIR can be restored; needs no node")
     private boolean isVerification;
 
+    @Mixin
+    private PartialBackupOptions partial = new PartialBackupOptions();
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -52,8 +53,15 @@ public final class BackupCommand implements Runnable {
     @Override
     public void run() {
         var target = directory.toAbsolutePath().normalize();
+        partial.validate(spec.commandLine(), isVerification);
         if (isVerification) {
             verify(target);
+        } else if (partial.isOffline()) {
+            var made = partial.writeOffline(home.home(), target, spec.commandLine(), ConfirmationPrompt.ofTerminal());
+            spec.commandLine()
+                    .getOut()
+                    .println("Wrote a backup to " + target + " (state "
+                            + made.hash().substring(0, 16) + ")");
         } else {
             write(target);
         }
@@ -74,7 +82,8 @@ public final class BackupCommand implements Runnable {
 
     private void write(Path target) {
         try (var session = connector.open(home.home())) {
-            var request = Call.of(AdminCommands.BACKUP, new BackupRequest(target.toString()));
+            var request =
+                    partial.request(session.client(), target, spec.commandLine(), ConfirmationPrompt.ofTerminal());
             var made = session.client().callLocalNode(request);
             var summary = made.shardCount() == 1
                     ? "shard " + made.shard() + " to " + target + ", up to entry " + made.index()

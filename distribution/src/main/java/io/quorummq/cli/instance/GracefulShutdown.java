@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.instance;
 
-import io.quorummq.node.Node;
+import io.quorummq.node.NodeSupervisor;
 import java.io.PrintWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -22,9 +22,11 @@ final class GracefulShutdown {
     private static final int START_SECONDS_MAX = 2;
 
     private final PrintWriter out;
-    private final CompletableFuture<Node> started = new CompletableFuture<>();
+    private volatile CompletableFuture<NodeSupervisor> started = new CompletableFuture<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread hook = new Thread(this::stop, "stop");
+
+    private boolean isStopping;
 
     GracefulShutdown(PrintWriter out) {
         this.out = out;
@@ -35,9 +37,17 @@ final class GracefulShutdown {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** Sets the node to close on shutdown. */
-    void started(Node node) {
-        started.complete(node);
+    /** Sets the role to close on shutdown. */
+    void started(NodeSupervisor role) {
+        started.complete(role);
+    }
+
+    /** Takes back the role that has ended. Returns false if a shutdown has begun, which closes it. */
+    synchronized boolean changeRole() {
+        if (!isStopping) {
+            started = new CompletableFuture<>();
+        }
+        return !isStopping;
     }
 
     /**
@@ -66,6 +76,9 @@ final class GracefulShutdown {
      * Closes the node and halts the JVM explicitly, because the JVM would otherwise exit with the signal's exit code.
      */
     private void stop() {
+        synchronized (this) {
+            isStopping = true;
+        }
         try {
             started.get(START_SECONDS_MAX, TimeUnit.SECONDS).close();
         } catch (TimeoutException | ExecutionException notStarted) {

@@ -2,16 +2,24 @@
 package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.option.PointInTime;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.node.restore.InstanceRestorer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The {@code restore} command, which restores a backup into a node of a cluster that has never been started. */
 @Command(
@@ -21,11 +29,21 @@ import picocli.CommandLine.Spec;
         description = "Restore a backup into a new instance. Create the instances with 'create', restore the same"
                 + " backup into each, then start them.")
 public final class RestoreCommand implements Runnable {
+    private static final String LATEST = "latest";
+
     @Mixin
     private HomeOption home = new HomeOption();
 
     @Parameters(paramLabel = "DIR", description = "Backup directory written by 'backup'")
     private Path directory = Path.of("");
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description =
+                    "Restore the state at this time, with deliveries paused. DIR is then the directory of the scheduled backups and their log archive. "
+                            + PointInTime.FORMS + ", or " + LATEST)
+    private @Nullable String until;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -37,13 +55,34 @@ public final class RestoreCommand implements Runnable {
             throw new ConfigurationException("no instance directory at " + target.directory()
                     + ": create one with 'quorummq create' and specify it with --home");
         }
-        var note = InstanceRestorer.of(target)
-                .restoreBackup(directory.toAbsolutePath().normalize());
+        var source = directory.toAbsolutePath().normalize();
+        var restorer = InstanceRestorer.of(target);
+        var note = until == null ? restorer.restoreBackup(source) : restorer.restoreTime(source, time(until));
         var out = spec.commandLine().getOut();
-        out.println("Restored the backup taken at " + note.taken() + " into " + target.directory());
+        out.println("Restored the " + (until == null ? "backup taken at " : "state at ") + note.taken() + " into "
+                + target.directory());
         if (note.shards().size() > 1) {
             out.println("The cluster will have the " + note.shards().size() + " shards of the backup.");
         }
-        out.println("Restore the same backup into every other node of this cluster before starting any of them.");
+        out.println(
+                "Not restored: etc/ with broker.xml and the certificates, the plugins in lib/, the backup schedule, and a standby site.");
+        if (until == null) {
+            out.println("Restore the same backup into every other node of this cluster before starting any of them.");
+        } else {
+            out.println("Restore every other node of this cluster with --until " + note.taken()
+                    + " before starting any of them.");
+            out.println(
+                    "Deliveries, pushes, bridges, expiry and retention start paused. Resume them with 'quorummq cluster resume'.");
+        }
+    }
+
+    private @Nullable Instant time(String text) {
+        try {
+            return text.equals(LATEST)
+                    ? null
+                    : new PointInTime(text).at(InstantSource.system().instant(), ZoneId.systemDefault());
+        } catch (TypeConversionException e) {
+            throw new ParameterException(spec.commandLine(), "--until " + e.getMessage() + ", or " + LATEST, e);
+        }
     }
 }

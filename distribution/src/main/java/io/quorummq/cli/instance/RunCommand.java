@@ -12,6 +12,7 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryInitializer;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.Node;
+import io.quorummq.node.NodeSupervisor;
 import io.quorummq.process.ProgressReporter;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Spec;
         })
 public final class RunCommand implements Runnable {
     private static final int LOOK_MILLIS = 20;
+    private static final int ROLE_LOOK_MILLIS = 250;
 
     private final InstantSource clock;
     private final SecureRandom random;
@@ -77,38 +79,21 @@ public final class RunCommand implements Runnable {
         printLine(out, "starting in " + directory.directory());
         var stop = new GracefulShutdown(out);
         stop.install();
-        var progress =
-                ProgressReporter.every(ProgressReporter.PERIOD, () -> state(begun), line -> printLine(out, line));
-        StartupBanner banner;
         try {
-            var node = startNode(directory);
-            stop.started(node);
-            banner = new StartupBanner(node, directory, clock, random);
-            banner.print(out, firstCredential);
-            out.flush();
-            if (!node.isReady()) {
-                printLine(out, "waiting for other nodes to elect a leader");
-            }
-            while (!node.isReady()) {
-                if (stop.await(LOOK_MILLIS)) {
-                    return;
-                }
+            prepare(directory);
+            for (var role = start(directory, stop, begun);
+                    awaitEnd(role, stop);
+                    role = start(directory, stop, System.nanoTime())) {
+                printLine(out, role.node().isPresent() ? "the standby site has taken over" : "promoted to a primary");
+                role.close();
             }
         } catch (RuntimeException | Error e) {
             stop.uninstall();
             throw e;
-        } finally {
-            progress.close();
         }
-        printLine(out, "listening at " + banner.addresses());
-        printLine(
-                out,
-                "ready in " + millisSince(begun) + " ms (process "
-                        + ProcessHandle.current().pid() + ")");
-        stop.await(Long.MAX_VALUE);
     }
 
-    private Node startNode(InstanceDirectory directory) {
+    private void prepare(InstanceDirectory directory) {
         var maker = new InstanceDirectoryInitializer(
                 InstallationDirectory.ofThisProcess(), new InitialCredentialProvider(System.getenv(), random));
         maker.createMissingFiles(directory);
@@ -117,10 +102,61 @@ public final class RunCommand implements Runnable {
                 .forEach(System::setProperty);
         LoggingSetup.configure(directory);
         firstCredential = maker.addFirstCredential(directory).orElse(null);
-        var made = Node.standalone(directory, clock, random);
-        node = made;
-        made.start();
-        return made;
+    }
+
+    /** Starts the instance in its current role, and returns when it is ready, its role is over or it has been stopped. */
+    private NodeSupervisor start(InstanceDirectory directory, GracefulShutdown stop, long begun) {
+        var out = spec.commandLine().getOut();
+        node = null;
+        var progress =
+                ProgressReporter.every(ProgressReporter.PERIOD, () -> state(begun), line -> printLine(out, line));
+        NodeSupervisor role;
+        String addresses;
+        try (progress) {
+            role = new NodeSupervisor(directory, () -> Node.standalone(directory, clock, random));
+            var made = role.node().orElse(null);
+            if (made == null) {
+                stop.started(role);
+                printLine(
+                        out,
+                        "running as a standby, listening at "
+                                + role.standby().orElseThrow().endpoint() + " (process "
+                                + ProcessHandle.current().pid() + ")");
+                return role;
+            }
+            node = made;
+            made.start();
+            stop.started(role);
+            var banner = new StartupBanner(made, directory, clock, random);
+            banner.print(out, firstCredential);
+            firstCredential = null;
+            out.flush();
+            if (!made.isReady()) {
+                printLine(out, "waiting for other nodes to elect a leader");
+            }
+            while (!made.isReady()) {
+                if (stop.await(LOOK_MILLIS) || role.isRoleOver()) {
+                    return role;
+                }
+            }
+            addresses = banner.addresses();
+        }
+        printLine(out, "listening at " + addresses);
+        printLine(
+                out,
+                "ready in " + millisSince(begun) + " ms (process "
+                        + ProcessHandle.current().pid() + ")");
+        return role;
+    }
+
+    /** Returns true when the role is over, or false when the process has been stopped. */
+    private static boolean awaitEnd(NodeSupervisor role, GracefulShutdown stop) {
+        while (!stop.await(ROLE_LOOK_MILLIS)) {
+            if (role.isRoleOver() && stop.changeRole()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private String state(long begun) {

@@ -4,11 +4,13 @@ package io.quorummq.replication.artemis;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
+import io.quorummq.replication.store.Generation;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
 import org.apache.activemq.artemis.core.journal.JournalLoadInformation;
@@ -16,7 +18,10 @@ import org.apache.activemq.artemis.core.journal.PreparedTransactionInfo;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.journal.TransactionFailureCallback;
 import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
+import org.apache.activemq.artemis.core.persistence.AddressBindingInfo;
+import org.apache.activemq.artemis.core.persistence.GroupingInfo;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.persistence.QueueBindingInfo;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageManager;
 import org.apache.activemq.artemis.core.postoffice.Binding;
@@ -34,6 +39,7 @@ final class ReplicatedStorageManager extends JournalStorageManager {
 
     private final File local;
     private final long pruneAfterBytes;
+    private final long firstId;
 
     /** The IDs of new queues, keyed by the transaction that Artemis has yet to commit. */
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
@@ -47,6 +53,7 @@ final class ReplicatedStorageManager extends JournalStorageManager {
                 engine.server().getIOExecutorFactory(),
                 errors);
         this.local = local;
+        this.firstId = Generation.ofIndex(errors.files().appliedIndex()).firstStorageId();
         // The page cache is still empty while the journal is loaded, so its share of the heap can be used.
         this.pruneAfterBytes = engine.paging().budget().bytes(Share.PAGE_CACHE);
     }
@@ -112,6 +119,21 @@ final class ReplicatedStorageManager extends JournalStorageManager {
 
         largeMessagesDirectory = LARGE_MESSAGES;
         largeMessagesFactory = new ReplicatedFileFactory(errors, LARGE_MESSAGES, names, WritePolicy.OF_ONE_SENDER);
+    }
+
+    /** Skips the IDs that a lost part of the shard's history may have used. Other shards and clients remember them. */
+    @Override
+    public JournalLoadInformation loadBindingJournal(
+            List<QueueBindingInfo> queues, List<GroupingInfo> groups, List<AddressBindingInfo> addresses)
+            throws Exception {
+        var loaded = super.loadBindingJournal(queues, groups, addresses);
+        if (idGenerator.getCurrentID() < firstId) {
+            // Unlike forceNextID, this also moves the end of the reserved IDs, so the next ID stores a new reservation.
+            var state = ActiveMQBuffers.fixedBuffer(Long.BYTES);
+            state.writeLong(firstId);
+            idGenerator.loadState(firstId, state);
+        }
+        return loaded;
     }
 
     /** Does nothing, because the replicated store has file names but no directories. */

@@ -121,6 +121,9 @@ public final class Backup {
      * @param local whether the shard is copied from this node's replica, which must then have applied the entry
      */
     private long barrier(int shard, boolean local) throws IOException, InterruptedException {
+        if (source.substitute(shard).isPresent()) {
+            return -1;
+        }
         var index = source.barrier(shard).index();
         if (!local) {
             return index;
@@ -156,7 +159,10 @@ public final class Backup {
                 var files = new BackupDisk(part.resolve(FILES), guard);
                 disks.add(files);
                 var remote = source.remote(shard);
-                if (remote.isPresent()) {
+                var substitute = source.substitute(shard);
+                if (substitute.isPresent()) {
+                    copies.add(new SubstituteCopy(substitute.get(), files));
+                } else if (remote.isPresent()) {
                     copies.add(new RemoteShardCopy(remote.get(), files, applyTimeMax, Poller.SYSTEM));
                 } else {
                     localShards.add(shard);

@@ -2,6 +2,7 @@
 package io.quorummq.replication.backup;
 
 import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.replication.store.Generation;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
@@ -47,6 +48,21 @@ public record BackupMetadata(UUID cluster, List<TableHash> shards, Instant taken
 
     /** Returns a SHA-256 hash that identifies the contents of all shards. */
     public String hash() {
+        return hashOf(shards);
+    }
+
+    /** Returns the index of the last log entry of each shard. */
+    public List<Long> indexes() {
+        return shards.stream().map(shard -> shard.position().index()).toList();
+    }
+
+    /** Returns the latest generation of the shards, with which all of them continue after a restore. */
+    public Generation generation() {
+        return Generation.latestOf(indexes());
+    }
+
+    /** Combines the hashes of a cluster's shards. */
+    public static String hashOf(List<TableHash> shards) {
         return shards.size() == 1
                 ? shards.get(0).sha256()
                 : sha256(shards.stream().map(TableHash::sha256).collect(Collectors.joining("\n")));

@@ -40,6 +40,11 @@ public interface BackupSource {
     /** Returns the log of the currently open Raft group; see {@link RaftMember#committedLog}. */
     CommittedLog log(int shard) throws IOException;
 
+    /** Returns what the backup holds in place of a data shard that it must skip, or empty if it copies the shard. */
+    default Optional<ShardOrigin> substitute(int shard) {
+        return Optional.empty();
+    }
+
     /** Stops the shards from forwarding messages to each other, until the result is released. */
     default ForwardingHold pauseForwarding() {
         return () -> true;

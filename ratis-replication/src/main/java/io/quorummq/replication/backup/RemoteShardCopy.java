@@ -50,6 +50,11 @@ final class RemoteShardCopy implements ShardCopy {
         snapshots = new SnapshotFetcher(shard.name(), shard.peers(), disk);
     }
 
+    /** Works like {@link SnapshotFetcher#yieldToProducers}. */
+    void yieldToProducers() {
+        snapshots.yieldToProducers();
+    }
+
     @Override
     public void copyCheckpoint() throws IOException, InterruptedException {
         onAnyReplica(

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.backup;
 
+import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.Store;
@@ -39,7 +40,10 @@ public final class Restore {
         try {
             for (; restored < count; restored++) {
                 var files = filesOfShard.apply(restored);
-                source.readShard(metadata, restored, stored -> copy(files, stored.restoredManifest(), stored::read));
+                source.readShard(
+                        metadata,
+                        restored,
+                        stored -> copy(files, stored.restoredManifest(metadata.generation()), stored::read));
             }
         } finally {
             if (restored < count) {
@@ -62,14 +66,7 @@ public final class Restore {
         var existed = Files.exists(files);
         var whole = false;
         try {
-            var disk = new LocalDisk(files);
-            var copy = SnapshotImport.begin(disk, manifest, SnapshotImport.LocalFiles.AT_REST);
-            for (var block : copy.missing()) {
-                copy.accept(block, source.read(block));
-            }
-            copy.complete(-1);
-            // Opening the store moves the copy into place.
-            Store.open(disk, StoreSettings.DEFAULT).close();
+            importInto(new LocalDisk(files), manifest, source);
             whole = true;
         } finally {
             if (!whole && Files.exists(files)) {
@@ -78,8 +75,19 @@ public final class Restore {
         }
     }
 
+    /** Creates a durable store with the given manifest on an empty disk. */
+    public static void importInto(Disk disk, ByteBuffer manifest, BlockSource source) throws IOException {
+        var copy = SnapshotImport.begin(disk, manifest, SnapshotImport.LocalFiles.AT_REST);
+        for (var block : copy.missing()) {
+            copy.accept(block, source.read(block));
+        }
+        copy.complete(-1);
+        // Opening the store moves the copy into place.
+        Store.open(disk, StoreSettings.DEFAULT).close();
+    }
+
     /** Supplies the blocks to copy. */
-    interface BlockSource {
+    public interface BlockSource {
         ByteBuffer read(SnapshotImport.Block block) throws IOException;
     }
 }

@@ -82,7 +82,7 @@ final class GroupDirectory {
 
     /** Returns the directory in which Ratis keeps the log, the vote and the configuration. */
     Path current() {
-        return raft.resolve(shard.groupId().toString()).resolve("current");
+        return shard.logIn(directory);
     }
 
     /** Rejects a directory that belongs to another cluster, and a restart without a persisted vote. */

@@ -8,8 +8,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Purges the Raft log up to the last checkpoint or a slightly older one. Entries are retained while they are needed by
- * a backup, by another replica that is catching up, or by this replica during a snapshot transfer. Ratis on its own
+ * Purges the Raft log up to the last checkpoint or a slightly older one. Entries are retained while they are needed by a backup, an archive or a standby, by another replica that is catching up, or by this replica during a snapshot transfer. Ratis on its own
  * would purge too rarely and too little.
  */
 final class LogPurger {
@@ -59,7 +58,7 @@ final class LogPurger {
         if (kept || checkpoint <= purgedIndex || !entries.canPurge()) {
             return;
         }
-        var index = holds.limit(checkpoint);
+        var index = entries.purgeLimit(holds.limit(checkpoint));
         if (index > purgedIndex) {
             purgedIndex = index;
             log.accept(index);

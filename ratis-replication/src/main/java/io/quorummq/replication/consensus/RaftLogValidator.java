@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -92,6 +93,15 @@ final class RaftLogValidator {
      * @throws CorruptLogException if the log is corrupt; the message names the file and the offset
      */
     static Extent repair(Path logDirectory) throws IOException {
+        return scan(logDirectory, true, entry -> {});
+    }
+
+    /** Checks every entry and passes it on. A torn tail is ignored, and nothing is modified. */
+    static Extent read(Path logDirectory, Consumer<LogEntryProto> reader) throws IOException {
+        return scan(logDirectory, false, reader);
+    }
+
+    private static Extent scan(Path logDirectory, boolean repairs, Consumer<LogEntryProto> reader) throws IOException {
         var extent = Extent.EMPTY;
         var terms = new TreeMap<Long, Long>();
         var configurations = new TreeMap<Long, LogEntryProto>();
@@ -104,19 +114,22 @@ final class RaftLogValidator {
                                 + extent.last());
             }
             var scan = new SegmentScanner(segment, Files.readAllBytes(segment.file()), terms);
-            scan.run();
+            scan.run(reader);
             configurations.putAll(scan.configurations);
             var cut = OptionalLong.empty();
             if (scan.damage != null) {
-                cut = OptionalLong.of(scan.truncateOrThrow());
+                scan.requireTornTail();
+                cut = repairs ? OptionalLong.of(scan.truncate()) : cut;
             } else if (segment.end().isPresent() && scan.last != segment.end().getAsLong()) {
                 throw new CorruptLogException(segment.file(), scan.position, "it ends at index " + scan.last);
             }
-            sync(segment.file());
+            if (repairs) {
+                sync(segment.file());
+            }
             extent = new Extent(
                     extent.first() < 0 ? segment.start() : extent.first(), scan.last, cut, terms, configurations);
         }
-        if (!extent.isEmpty()) {
+        if (repairs && !extent.isEmpty()) {
             SyncedFiles.syncDirectory(logDirectory);
         }
         return extent;
@@ -183,7 +196,7 @@ final class RaftLogValidator {
             this.last = segment.start() - 1;
         }
 
-        void run() {
+        void run(Consumer<LogEntryProto> reader) {
             var header = SegmentedRaftLogFormat.getHeaderBytebuffer();
             if (!startsWith(header)) {
                 damage = "its header is damaged";
@@ -198,6 +211,7 @@ final class RaftLogValidator {
                 }
                 position += length;
                 last++;
+                reader.accept(entryRead);
                 if (terms.isEmpty() || terms.lastEntry().getValue() != entryRead.getTerm()) {
                     terms.put(last, entryRead.getTerm());
                 }
@@ -210,11 +224,14 @@ final class RaftLogValidator {
             }
         }
 
-        /** Truncates a torn tail and returns the offset of the truncation. Throws if the damage is not a torn tail. */
-        long truncateOrThrow() throws IOException {
+        void requireTornTail() throws IOException {
             if (segment.end().isPresent() || validEntryFollows()) {
                 throw new CorruptLogException(segment.file(), position, String.valueOf(damage));
             }
+        }
+
+        /** Truncates the torn tail and returns the offset of the truncation. */
+        long truncate() throws IOException {
             LOG.warn(
                     "Truncating the torn tail of Raft log segment {}: {}, at offset {}, and no valid"
                             + " entry follows. The interrupted write was never acknowledged.",

@@ -2,13 +2,12 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.snapshot.DiskSpace;
-import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
@@ -22,7 +21,12 @@ final class RatisCommittedLog implements CommittedLog {
     private final DiskSpace space;
     private final AtomicInteger holds = new AtomicInteger();
 
-    RatisCommittedLog(Supplier<RaftLog> log, DiskSpace space) {
+    private final LogReaders readers;
+    private final LongUnaryOperator bytesAfter;
+
+    RatisCommittedLog(Supplier<RaftLog> log, DiskSpace space, LogReaders readers, LongUnaryOperator bytesAfter) {
+        this.readers = readers;
+        this.bytesAfter = bytesAfter;
         this.log = log;
         this.space = space;
     }
@@ -67,15 +71,23 @@ final class RatisCommittedLog implements CommittedLog {
         return log.get().getLastCommittedIndex();
     }
 
-    /** Returns an entry that is known to be committed, or empty if it has been purged. */
-    Optional<CommittedEntry> read(long index) throws IOException {
-        var entry = log.get().get(index);
-        if (entry == null) {
-            return Optional.empty();
-        }
-        var bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-        var changesFiles = entry.hasStateMachineLogEntry() && !VerificationEntry.is(bytes);
-        return Optional.of(new CommittedEntry(
-                new LogPosition(entry.getTerm(), index), changesFiles ? bytes : ByteBuffer.allocate(0)));
+    @Override
+    public Optional<CommittedEntry> read(long index) throws IOException {
+        return Optional.ofNullable(log.get().get(index)).map(CommittedEntry::of);
+    }
+
+    @Override
+    public long bytesAfter(long index) {
+        return bytesAfter.applyAsLong(index);
+    }
+
+    @Override
+    public void retain(String reader, long index, long logBytesMax) {
+        readers.retain(reader, index, logBytesMax);
+    }
+
+    /** Works like {@link LogReaders#limit}. */
+    long purgeLimit(long wanted) {
+        return readers.limit(wanted);
     }
 }

@@ -182,4 +182,9 @@ final class ReplicationMetrics {
             return 0;
         }
     }
+
+    /** Works like {@link AppliedBytesTracker#bytesAfter}. */
+    long bytesAfter(long index) {
+        return logged.bytesAfter(index);
+    }
 }

@@ -121,7 +121,9 @@ final class RunningMember {
         leaderRole = newLeaderRole();
         unsound = new DamagedLeaderMonitor(shard, leaderRole, state::damaged);
         checkpoints = new CheckpointScheduler(shard, node.settings(), machine.checkpoints(), client, ticker);
-        entries = new RatisCommittedLog(division::getRaftLog, node.space());
+        var figures = lasting.figures();
+        var readers = new LogReaders(shard, ticker, figures::logBytes, node.space());
+        entries = new RatisCommittedLog(division::getRaftLog, node.space(), readers, figures::bytesAfter);
         purge = new LogPurger(
                 this::purgeLog,
                 machine.checkpoints()::index,

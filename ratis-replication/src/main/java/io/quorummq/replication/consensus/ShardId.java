@@ -25,7 +25,17 @@ public record ShardId(String name, UUID groupId) {
 
     /** Returns the location of this shard's replicated files under a node's data directory. */
     public Path filesDirectory(Path data) {
-        return directory(data).resolve("files");
+        return filesIn(directory(data));
+    }
+
+    /** Returns the location of the replicated files in a shard's root directory. */
+    public static Path filesIn(Path directory) {
+        return directory.resolve("files");
+    }
+
+    /** Returns the location of the log segments and the vote in this shard's root directory. */
+    public Path logIn(Path directory) {
+        return directory.resolve("raft").resolve(groupId.toString()).resolve("current");
     }
 
     /** Returns this shard's root directory under a node's data directory. */

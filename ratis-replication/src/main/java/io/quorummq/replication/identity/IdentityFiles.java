@@ -74,6 +74,11 @@ public final class IdentityFiles {
         restored.write(KeyValueParser.text("", values));
     }
 
+    /** Forms this node without asking the others. The token's UUIDs must be new, and be given to each node only once. */
+    public void formWith(BootstrapToken unused) {
+        write(MemberIdentity.formedBy(unused));
+    }
+
     /** Undoes {@link #restored}, because the restored files are about to be deleted. */
     public void clearRestored() {
         restored.delete();

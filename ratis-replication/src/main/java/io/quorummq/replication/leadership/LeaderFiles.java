@@ -36,6 +36,7 @@ public final class LeaderFiles {
     private final LeaderLog log;
     private final Store store;
     private final NavigableMap<String, LeaderFile> names = new ConcurrentSkipListMap<>();
+    private final ShardDependencies dependencies = new ShardDependencies(this);
     private FileId nextId;
 
     /** Creates the view at the start of a leadership, once all entries of earlier terms have been applied. */
@@ -196,6 +197,15 @@ public final class LeaderFiles {
         return store.table().zeroFrom(file);
     }
 
+    public ShardDependencies dependencies() {
+        return dependencies;
+    }
+
+    /** Returns the index of the last applied log entry, which includes every write that is known to be committed. */
+    public long appliedIndex() {
+        return store.applied().index();
+    }
+
     public long term() {
         return log.term();
     }
@@ -221,6 +231,7 @@ public final class LeaderFiles {
      */
     long append(FileOperation operation, LogCallback callback) throws FencedException {
         try {
+            dependencies.flush(record -> log.append(record, LeaderFile.UNHEARD));
             return log.append(operation, callback);
         } catch (BacklogFullException e) {
             log.fence("the log had no capacity for an operation on file " + operation.file() + ": " + e.getMessage());
@@ -235,6 +246,7 @@ public final class LeaderFiles {
      */
     long offer(FileOperation operation, LogCallback callback, long waitNanosMax)
             throws FencedException, BacklogFullException {
+        dependencies.flush(record -> log.append(record, LeaderFile.UNHEARD, waitNanosMax));
         return log.append(operation, callback, waitNanosMax);
     }
 

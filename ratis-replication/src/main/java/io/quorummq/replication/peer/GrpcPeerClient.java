@@ -59,6 +59,7 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
     /** A dedicated event loop, or null if gRPC's shared threads are used. */
     private final @Nullable EventLoopGroup ownThread;
 
+    private @Nullable String serverName;
     private boolean closed;
 
     /**
@@ -85,6 +86,12 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
      */
     public static GrpcPeerClient forCommandLine(UUID cluster, @Nullable TlsFiles tls) {
         return new GrpcPeerClient(cluster, tls, Runnable::run, new NioEventLoopGroup(1));
+    }
+
+    /** Expects the given name in every server's certificate, instead of its host. Must be called before any call. */
+    public synchronized GrpcPeerClient expectingName(String name) {
+        serverName = name;
+        return this;
     }
 
     @Override
@@ -190,6 +197,9 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
                 .disableRetry()
                 // A proxy that is configured in the environment does not apply to cluster traffic.
                 .proxyDetector(address -> null);
+        if (serverName != null) {
+            builder.overrideAuthority(serverName);
+        }
         if (ownThread != null) {
             builder.eventLoopGroup(ownThread).channelType(NioSocketChannel.class);
         }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
@@ -30,6 +31,8 @@ public final class SnapshotFetcher implements AutoCloseable {
     private final PeerClient peers;
     private final ScheduledExecutorService timer;
     private final SnapshotDownload download;
+    private volatile List<NodeAddress> keepers = List.of();
+    private volatile boolean isLogAtRisk;
 
     public SnapshotFetcher(String shard, PeerClient peers, Disk disk) {
         this.shard = shard;
@@ -56,6 +59,7 @@ public final class SnapshotFetcher implements AutoCloseable {
      */
     public DownloadedSnapshot fetch(NodeAddress source, List<NodeAddress> replicas)
             throws IOException, InterruptedException {
+        keepers = List.copyOf(replicas);
         try {
             var snapshot = download.downloadFrom(source, replicas, 0, position -> true);
             var index = snapshot.position().index();
@@ -64,7 +68,28 @@ public final class SnapshotFetcher implements AutoCloseable {
             return snapshot;
         } catch (PeerRejectedException e) {
             throw new IOException(e.getMessage(), e);
+        } catch (CancellationException e) {
+            throw isLogAtRisk
+                    ? new CancellationException(
+                            "the copy of shard " + shard + " is so slow that the log retained for it would fill a disk")
+                    : e;
         }
+    }
+
+    /** Makes the download fail when a replica's retained log has taken half of the space that its producers may fill. */
+    public void yieldToProducers() {
+        var request = SnapshotCall.RETAINED_LOG.request(shard, id);
+        BackgroundTasks.every(
+                timer,
+                HOLD_INTERVAL,
+                () -> keepers.forEach(keeper -> BackgroundTasks.whenDone(
+                        peers.call(keeper, SnapshotCall.service(shard), request, HOLD_INTERVAL),
+                        (response, failure) -> {
+                            if (failure == null && RetainedLog.decode(response).isAtRisk()) {
+                                isLogAtRisk = true;
+                                download.cancel();
+                            }
+                        })));
     }
 
     /** Stops renewing the holds on the logs, which then expire within {@link SnapshotService#LEASE}. */

@@ -33,6 +33,11 @@ public record Entry(long term, long sequence, long clockMillis, List<FileOperati
         operations = List.copyOf(operations);
     }
 
+    /** Returns the cluster time of an encoded entry, without decoding the rest. */
+    public static long clockMillisOf(ByteBuffer encoded) {
+        return encoded.getLong(encoded.position() + 1 + 2 * Long.BYTES);
+    }
+
     /** Encodes this entry. The hot path uses an {@link EntryBuilder} instead. */
     public ByteBuffer encode() {
         var builder = new EntryBuilder(1024);

@@ -67,6 +67,13 @@ final class ManifestFiles {
         }
     }
 
+    void unlinkAllButNewest() throws IOException {
+        for (String old : newestFirst().stream().skip(1).toList()) {
+            disk.unlink(old);
+        }
+        disk.fsyncDirectory("");
+    }
+
     void unlinkAll() throws IOException {
         for (String name : newestFirst()) {
             disk.unlink(name);

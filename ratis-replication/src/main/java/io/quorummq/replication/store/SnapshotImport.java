@@ -183,6 +183,11 @@ public final class SnapshotImport {
         local.close();
     }
 
+    /** Returns whether the disk has a complete import that the next {@link Store#open} moves into place. */
+    public static boolean isComplete(Disk disk) throws IOException {
+        return disk.exists(MARKER);
+    }
+
     /** Deletes whatever unfinished attempts have left behind. */
     public static void drop(Disk disk) {
         try {

@@ -104,6 +104,13 @@ public final class Store implements AutoCloseable {
         }
     }
 
+    /** Moves a complete snapshot transfer into place, if there is one, so that another can begin. */
+    public static void finishImport(Disk disk) throws IOException {
+        if (SnapshotImport.isComplete(disk)) {
+            SnapshotImport.rollForward(disk);
+        }
+    }
+
     private void unlinkLeftOvers() throws IOException {
         for (String name : disk.list(DataFiles.DIRECTORY)) {
             if (!FILE_NAME.matcher(name).matches()) {

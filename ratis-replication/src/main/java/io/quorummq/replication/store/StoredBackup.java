@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,6 +56,65 @@ public final class StoredBackup implements AutoCloseable {
         }
     }
 
+    /**
+     * The state of a store's last checkpoint.
+     *
+     * @param redoUntil the index up to which the log must be replayed before the files match the checkpoint
+     */
+    public record Summary(LogPosition position, long redoUntil, long clockMillis) {}
+
+    /** Describes the last checkpoint of any store, which need not have one. */
+    public static Summary summaryOf(Disk disk) {
+        try {
+            return new ManifestFiles(disk)
+                    .newest()
+                    .map(newest -> new Summary(newest.position(), newest.redoUntil(), newest.clockMillis()))
+                    .orElse(new Summary(LogPosition.START, -1, 0));
+        } catch (IOException e) {
+            throw new StoreFailureException("reading a checkpoint", e);
+        }
+    }
+
+    /**
+     * Turns a store that is at its last checkpoint into the state with which a new Raft group begins, in place, and
+     * returns its hash. The generation must be later than the store's. An interrupted call can be repeated.
+     */
+    public static TableHash beginGeneration(Disk disk, Generation generation) throws IOException {
+        var manifests = new ManifestFiles(disk);
+        try (var stored = open(disk)) {
+            manifests.writeTemporary(stored.restoredManifest(generation));
+        }
+        manifests.putInPlace(generation.start());
+        manifests.unlinkAllButNewest();
+        try (var stored = open(disk)) {
+            return stored.hash();
+        }
+    }
+
+    /** Returns the manifest for {@link SnapshotImport#begin}, at its position in the old group's log. */
+    public ByteBuffer manifest() {
+        return manifest.encode();
+    }
+
+    /** Returns the text of a small file, if there is one with that name. */
+    public Optional<String> text(FileName name) {
+        return manifest.files().stream()
+                .filter(file -> file.name().equals(name))
+                .findAny()
+                .map(file -> {
+                    var bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
+                    blocksOf(file).forEach(block -> bytes.put(read(block)));
+                    return UTF_8.decode(bytes.rewind()).toString();
+                });
+    }
+
+    /** Returns the current bytes of a replica's block, which may be newer or shorter than its checkpoint describes. */
+    public ByteBuffer readUnverified(SnapshotImport.Block block) throws IOException {
+        var bytes = ByteBuffer.allocate(block.length());
+        data.read(block.file(), (long) block.number() * manifest.blockBytes(), bytes);
+        return bytes.flip();
+    }
+
     /** Returns the hash of the state, with its position in the old group's log. */
     public TableHash hash() {
         return new TableHash(manifest.position(), HexFormat.of().formatHex(manifest.hash()));
@@ -62,9 +124,9 @@ public final class StoredBackup implements AutoCloseable {
      * Returns the manifest for {@link SnapshotImport#begin}, as the state of a new group to which nothing has been
      * written yet. Names, ids, contents, labels and the clock are preserved.
      */
-    public ByteBuffer restoredManifest() {
+    public ByteBuffer restoredManifest(Generation generation) {
         return new Manifest(
-                        RESTORED,
+                        generation.start(),
                         -1,
                         manifest.blockBytes(),
                         manifest.nextId(),

@@ -32,7 +32,9 @@ final class LogPurgerTest {
                 () -> {
                     throw new IllegalStateException("nobody reads here");
                 },
-                space);
+                space,
+                new LogReaders("0", () -> 0, () -> 0, space),
+                index -> 0);
         purge = purge(0);
     }
 

@@ -254,6 +254,17 @@ public final class EmbeddedArtemis implements AutoCloseable {
     }
 
     /**
+     * Makes the engine keep its messages where they are: nothing is delivered, pushed, bridged, fetched from another
+     * broker, expired or deleted by age. Must be called before the engine starts.
+     */
+    public void pauseAfterRestore() {
+        context.pause();
+        var artemis = configuration.artemis();
+        artemis.setMessageExpiryScanPeriod(-1).setAddressQueueScanPeriod(-1).clearAMQPConnectionConfigurations();
+        artemis.getFederationConfigurations().clear();
+    }
+
+    /**
      * Loads the stored state and opens the acceptors, which bind their own ports. Returns when clients can connect.
      *
      * @throws ConfigurationException if a port is in use or a configured component cannot be loaded

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.OutboxName;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.lease.LeaseLimits;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -12,6 +13,7 @@ import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
@@ -25,6 +27,7 @@ public final class EngineContext {
     private final FeatureLevel level;
     private List<EnginePart> parts = List.of();
     private volatile boolean serving;
+    private volatile boolean isPaused;
 
     public EngineContext(
             LeaseLimits leaseLimits,
@@ -108,6 +111,23 @@ public final class EngineContext {
 
     public GateQueueRegistry queues() {
         return queues;
+    }
+
+    /** Returns whether messages must stay where they are, because the cluster has been restored to an earlier time. */
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Makes {@link #isPaused} true for the life of the engine, which must not have started. */
+    public void pause() {
+        isPaused = true;
+    }
+
+    /** Returns whether {@link #isPaused} applies to a queue. Replies and the forwarding between shards keep working. */
+    boolean pauses(QueueConfiguration queue) {
+        return isPaused
+                && Boolean.TRUE.equals(queue.isDurable())
+                && OutboxName.parse(queue.getName()).isEmpty();
     }
 
     /** Marks the engine as serving and releases the messages that became due while it was starting. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Extends Artemis' last-value queue with the operator's pause and with selectors that run in linear time. */
 final class EngineLastValueQueue extends LastValueQueue implements PausableQueue {
+    private final boolean isPausedAfterRestore;
     private volatile boolean isPausedByOperator;
 
     EngineLastValueQueue(
@@ -20,7 +21,8 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
             @Nullable Filter filter,
             @Nullable PageSubscription pages,
             ActiveMQServer server,
-            QueueFactory factory) {
+            QueueFactory factory,
+            boolean isPausedAfterRestore) {
         super(
                 configuration,
                 filter,
@@ -33,6 +35,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
                 server.getExecutorFactory().getExecutor(),
                 server,
                 factory);
+        this.isPausedAfterRestore = isPausedAfterRestore;
     }
 
     @Override
@@ -55,12 +58,12 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean isPaused() {
-        return isPausedByOperator || super.isPaused();
+        return isPausedByOperator || isPausedAfterRestore || super.isPaused();
     }
 
     @Override
     public boolean isAutoDelete() {
-        return !isPausedByOperator && super.isAutoDelete();
+        return !isPausedByOperator && !isPausedAfterRestore && super.isAutoDelete();
     }
 
     /** Does nothing; see {@link GateQueue#deleteQueue()}. */

@@ -72,6 +72,7 @@ public final class GateQueue extends QueueImpl
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
     private final MessageTransit transit = new MessageTransit();
+    private final boolean isPausedAfterRestore;
     private volatile boolean closed;
     private volatile boolean isPausedByOperator;
     /** The time of an expiry scan that is about to request its iterator. Guarded by the monitor. */
@@ -98,6 +99,7 @@ public final class GateQueue extends QueueImpl
                 server,
                 factory);
         this.server = server;
+        this.isPausedAfterRestore = context.pauses(configuration);
         this.rules = context.rulesAt(getAddress());
         this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
         this.table = new VisibilityTable<>(rules.tenant().hidden());
@@ -113,7 +115,7 @@ public final class GateQueue extends QueueImpl
         this.hidden = new HiddenMessages(this, table, delays);
         this.purger = new QueuePurger(this, storage, delays, branches);
         var deadLetters = new DeadLetterMover(server, context.clock());
-        this.evictor = new MessageEvictor(this, rules, deadLetters);
+        this.evictor = new MessageEvictor(this, rules, deadLetters, isPausedAfterRestore);
         this.redelivery = new RedeliveryHandler(this, rules, deadLetters, leases, delays, server, context);
         this.receiver = new LongPollConsumer(this, server, new BodySizeLimit(context.budget()));
     }
@@ -238,12 +240,12 @@ public final class GateQueue extends QueueImpl
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean isPaused() {
-        return isPausedByOperator || runningRewinds.get() > 0 || super.isPaused();
+        return isPausedByOperator || isPausedAfterRestore || runningRewinds.get() > 0 || super.isPaused();
     }
 
     @Override
     public boolean isAutoDelete() {
-        return !isPausedByOperator && super.isAutoDelete();
+        return !isPausedByOperator && !isPausedAfterRestore && super.isAutoDelete();
     }
 
     @Override

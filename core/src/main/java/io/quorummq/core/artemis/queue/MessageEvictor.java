@@ -26,9 +26,11 @@ public final class MessageEvictor {
     private final GateQueue queue;
     private final QueueRules rules;
     private final DeadLetterMover deadLetters;
+    private final boolean isPaused;
     private final AtomicLong deadLettered = new AtomicLong();
 
-    MessageEvictor(GateQueue queue, QueueRules rules, DeadLetterMover deadLetters) {
+    MessageEvictor(GateQueue queue, QueueRules rules, DeadLetterMover deadLetters, boolean isPaused) {
+        this.isPaused = isPaused;
         this.queue = queue;
         this.rules = rules;
         this.deadLetters = deadLetters;
@@ -62,7 +64,7 @@ public final class MessageEvictor {
 
     /** Starts a scan for messages that exceed the maximum age. The scan runs on the queue's own thread. */
     public void scanAges() {
-        if (!isPaging() && queue.getMessageCount() == 0) {
+        if (isPaused || (!isPaging() && queue.getMessageCount() == 0)) {
             return;
         }
         queue.getExecutor().execute(() -> scanAges(SCANNED_MAX));
@@ -124,7 +126,7 @@ public final class MessageEvictor {
         try {
             return queue.purger().deleteIfCleared(ref, false)
                     || queue.purger().deleteIfRemovedAtSource(ref)
-                    || evictIfRequired(ref);
+                    || (!isPaused && evictIfRequired(ref));
         } catch (Throwable e) {
             LOG.error(
                     "Queue {}: failed to remove message {}. It stays in the queue.",

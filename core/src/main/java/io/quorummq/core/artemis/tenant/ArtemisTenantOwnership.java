@@ -180,6 +180,21 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
     }
 
     @Override
+    public CompletionStage<Boolean> restorePart(Tenant tenant) {
+        return control.call(() -> {
+            var isLost = !isObsolete(tenant)
+                    && find(tenant.name())
+                            .map(known ->
+                                    known.createdMillis() == tenant.createdMillis() && tenant.isLostIn(known, shard()))
+                            .orElse(true);
+            if (isLost) {
+                store(tenant);
+            }
+            return isLost;
+        });
+    }
+
+    @Override
     public CompletionStage<Void> copyLimits(Tenant home) {
         return changePart(
                 home,

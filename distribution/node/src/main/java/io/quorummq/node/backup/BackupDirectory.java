@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * cluster. The name ends in {@code .partial} until the backup has been verified. Entries with other names are ignored.
  */
 final class BackupDirectory {
+    static final String ARCHIVE_PREFIX = "archive-";
+
     private static final Logger LOG = LoggerFactory.getLogger(BackupDirectory.class);
     private static final String PARTIAL = ".partial";
     private static final int CLUSTER_ID_CHARACTERS = 8;
@@ -51,6 +53,9 @@ final class BackupDirectory {
 
     private record Entry(Path path, Instant started, String node, boolean isPartial) {}
 
+    /** A verified backup. */
+    record Stored(Path path, BackupMetadata metadata) {}
+
     BackupDirectory(Path root, UUID cluster, String node) {
         this.root = root;
         this.cluster = cluster;
@@ -61,6 +66,19 @@ final class BackupDirectory {
 
     Path path() {
         return root;
+    }
+
+    /** Returns the directory of this node's log archive. */
+    Path archive() {
+        return root.resolve(ARCHIVE_PREFIX + node + clusterSuffix);
+    }
+
+    /** Returns the verified backups, newest first. */
+    List<Stored> backups() throws IOException {
+        return verified(Instant.MAX).stream()
+                .flatMap(entry ->
+                        metadata(entry).filter(this::isOwn).map(found -> new Stored(entry.path(), found)).stream())
+                .toList();
     }
 
     /** Returns the newest verified backup that started no later than the given time. */

@@ -89,8 +89,12 @@ public final class BackupScheduler {
         failure = failure.filter(last -> !isObsolete(last, now));
         var intervalStart = settings.schedule().intervalStart(now);
         // A backup counts for the interval in which it finished, so slow backups leave time for moves and splits.
-        var isDue = knownBackups(now).allMatch(backup -> backup.finished().isBefore(intervalStart));
-        if (isDue && state(now) == State.READY && nodes.entrySet().stream().noneMatch(this::hasPrecedence)) {
+        // An archive is useless without backups in its own directory.
+        var counted = settings.archives() ? newestHere.stream() : knownBackups(now);
+        var isDue = counted.allMatch(backup -> backup.finished().isBefore(intervalStart));
+        if (isDue
+                && state(now) == State.READY
+                && nodes.entrySet().stream().noneMatch(node -> hasPrecedence(node, intervalStart))) {
             attempt(now.truncatedTo(ChronoUnit.SECONDS));
         }
     }
@@ -131,9 +135,15 @@ public final class BackupScheduler {
                 .filter(backup -> !backup.started().isAfter(now.plus(CLOCK_SKEW_MAX)));
     }
 
-    private boolean hasPrecedence(Map.Entry<String, ScheduledBackupStatus> node) {
+    private boolean hasPrecedence(Map.Entry<String, ScheduledBackupStatus> node, Instant intervalStart) {
         var state = node.getValue().state();
-        return state == State.WRITING || (state == State.READY && node.getKey().compareTo(self) < 0);
+        var isDone = settings.archives()
+                && node.getValue()
+                        .newest()
+                        .filter(backup -> !backup.finished().isBefore(intervalStart))
+                        .isPresent();
+        return state == State.WRITING
+                || (state == State.READY && !isDone && node.getKey().compareTo(self) < 0);
     }
 
     private void attempt(Instant started) {

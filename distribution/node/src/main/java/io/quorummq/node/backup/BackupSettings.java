@@ -17,8 +17,10 @@ import java.util.Optional;
  * @param directory empty if this node writes no scheduled backups
  * @param keep the number of backups to retain in the directory
  * @param minFreeBytes the space that a backup leaves free on the directory's file system
+ * @param archiveRetention how far back any time can be restored, or zero if this node archives no logs
  */
-public record BackupSettings(Optional<Path> directory, BackupSchedule schedule, int keep, long minFreeBytes) {
+public record BackupSettings(
+        Optional<Path> directory, BackupSchedule schedule, int keep, long minFreeBytes, Duration archiveRetention) {
     private static final String DIRECTORY = "directory";
     private static final String START_TIME = "start-time";
 
@@ -32,9 +34,19 @@ public record BackupSettings(Optional<Path> directory, BackupSchedule schedule, 
                 read.text(DIRECTORY).map(text -> directory(read, text)),
                 new BackupSchedule(interval, startTime),
                 read.integer("keep", 7, 1, 1000),
-                read.number("min-free-bytes", 256L << 20, 0, 1L << 60));
+                read.number("min-free-bytes", 256L << 20, 0, 1L << 60),
+                read.seconds(
+                        "archive-seconds",
+                        Duration.ZERO,
+                        0,
+                        Duration.ofDays(366).toSeconds()));
         read.rejectUnknownKeys();
         return settings;
+    }
+
+    /** Returns whether this node archives the logs. */
+    public boolean archives() {
+        return directory.isPresent() && !archiveRetention.isZero();
     }
 
     private static Path directory(PluginProperties read, String text) {

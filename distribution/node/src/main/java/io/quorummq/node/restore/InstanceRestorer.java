@@ -7,6 +7,7 @@ import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.FileTrees;
+import io.quorummq.node.backup.RestorePoints;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.InitialStateImport;
@@ -17,7 +18,9 @@ import io.quorummq.replication.identity.IdentityFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Populates a node that has never been started with the files of a backup or of another broker. */
 public final class InstanceRestorer {
@@ -43,14 +46,37 @@ public final class InstanceRestorer {
      *     or corrupt; no partial copy is left behind
      */
     public BackupMetadata restoreBackup(Path backup) {
+        return restore(backup, () -> Restore.into(this::filesOf, backup));
+    }
+
+    /**
+     * Works like {@link #restoreBackup}, but restores the state at a time, with its deliveries paused.
+     *
+     * @param directory the directory of the scheduled backups and the log archive
+     * @param time null for the latest time that the archive reaches
+     */
+    public BackupMetadata restoreTime(Path directory, @Nullable Instant time) {
+        return restore(directory, () -> {
+            var points = new RestorePoints(directory);
+            var planned = time == null ? points.latest() : points.at(time);
+            try {
+                return planned.into(this::filesOf);
+            } catch (IOException | RuntimeException e) {
+                deleteFiles();
+                throw e;
+            }
+        });
+    }
+
+    private BackupMetadata restore(Path source, Copier copier) {
         var lock = InstanceDirectoryLock.of(home);
         try {
             deleteFiles();
-            var metadata = Restore.into(this::filesOf, backup);
+            var metadata = copier.copy();
             markRestored(metadata);
             return metadata;
         } catch (IOException e) {
-            throw new ConfigurationException("cannot restore " + backup + ": " + FileFailure.text(e), e);
+            throw new ConfigurationException("cannot restore " + source + ": " + FileFailure.text(e), e);
         } finally {
             lock.close();
         }
@@ -60,7 +86,7 @@ public final class InstanceRestorer {
     private void markRestored(BackupMetadata metadata) throws IOException {
         try {
             for (var shard = 1; shard < metadata.shards().size(); shard++) {
-                ReplicaMarker.markRestored(home.data(), shard);
+                ReplicaMarker.markRestored(home.data(), shard, metadata.generation());
             }
             identity.markRestored(metadata.hash());
         } catch (ConfigurationException e) {
@@ -122,5 +148,9 @@ public final class InstanceRestorer {
 
     private ShardId shard(int number) {
         return ShardId.of(cluster, Integer.toString(number));
+    }
+
+    private interface Copier {
+        BackupMetadata copy() throws IOException;
     }
 }

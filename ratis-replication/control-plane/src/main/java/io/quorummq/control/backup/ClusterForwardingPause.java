@@ -13,6 +13,7 @@ import io.quorummq.replication.backup.BackupSource;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -50,11 +51,13 @@ final class ClusterForwardingPause implements BackupSource.ForwardingHold {
     }
 
     /** Returns once every shard has paused or failed to. The latter is reported by {@link #release}. */
-    static ClusterForwardingPause begin(Shards shards, Layout layout) {
+    static ClusterForwardingPause begin(Shards shards, Layout layout, Set<Integer> skipped) {
         var pause = new ClusterForwardingPause(shards);
         for (var tenant : layout.ranges().keySet()) {
             for (var shard : layout.shardsOf(tenant)) {
-                pause.tokens.computeIfAbsent(shard, first -> pause.call(shard, Call.of(BEGIN)));
+                if (!skipped.contains(shard)) {
+                    pause.tokens.computeIfAbsent(shard, first -> pause.call(shard, Call.of(BEGIN)));
+                }
             }
         }
         pause.tokens.values().forEach(CompletableFuture::join);

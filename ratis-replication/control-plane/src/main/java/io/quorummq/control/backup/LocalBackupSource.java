@@ -14,16 +14,16 @@ import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.backup.BackupSource;
 import io.quorummq.replication.backup.RemoteShard;
+import io.quorummq.replication.backup.ShardOrigin;
 import io.quorummq.replication.consensus.CommittedLog;
 import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.RaftMember;
-import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.state.StoreState;
 import io.quorummq.replication.store.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,7 +31,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** Gives a backup access to this node's replicas and to the other shards, and obtains barriers from their leaders. */
-record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peers) implements BackupSource {
+record LocalBackupSource(
+        Shards shards, ReplicatedLayout layout, PeerClient peers, Map<Integer, ShardOrigin> substitutes)
+        implements BackupSource {
     /**
      * With several shards, barriers are also needed after the files have been copied. An election at that moment must
      * not waste the copy, so a barrier is retried, up to a second apart.
@@ -70,7 +72,12 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
 
     @Override
     public ForwardingHold pauseForwarding() {
-        return ClusterForwardingPause.begin(shards, layout.current());
+        return ClusterForwardingPause.begin(shards, layout.current(), substitutes.keySet());
+    }
+
+    @Override
+    public Optional<ShardOrigin> substitute(int shard) {
+        return Optional.ofNullable(substitutes.get(shard));
     }
 
     @Override
@@ -87,7 +94,10 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
                     throw new CompletionException(cause);
                 }
                 if (attempt == BARRIER_ATTEMPTS_MAX) {
-                    throw new IOException("shard " + number + " is unavailable: " + cause.getMessage(), e);
+                    throw new IOException(
+                            "shard " + number + " is unavailable: " + cause.getMessage()
+                                    + "; --skip-unavailable backs up the other shards",
+                            e);
                 }
                 change.orTimeout(1, TimeUnit.SECONDS)
                         .exceptionally(timeout -> null)
@@ -107,7 +117,7 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
         if (number == 0 || voter.filter(member -> !isLeaving(number, member)).isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(new RemoteShard(shard.name(), peers, () -> leaderOf(shard)));
+        return Optional.of(new RemoteShard(shard.name(), peers, shard::leaderAddress));
     }
 
     private boolean isLeaving(int number, GroupMember replica) {
@@ -117,13 +127,6 @@ record LocalBackupSource(Shards shards, ReplicatedLayout layout, PeerClient peer
                 .flatMap(ReplicaMove::from)
                 .filter(leaving -> leaving.id().equals(replica.id()))
                 .isPresent();
-    }
-
-    /** This node may have received a replica and become the leader since the backup began. */
-    private static Optional<NodeAddress> leaderOf(Shard shard) {
-        return shard.serving().isPresent()
-                ? Optional.of(shard.address())
-                : shard.otherLeader().map(Member::peerAddress);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.store.Generation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,16 +47,42 @@ public record Layout(
      * @param founders the nodes that form its Raft group, with their peer endpoints; other nodes join it later
      * @param initialHash the hash of the files with which it begins, if it results from a split
      * @param holders the labels of the nodes whose replicas vote, sorted. They follow the shard's Raft configuration
+     * @param recovery its last recovery from the loss of its majority
      */
     public record DataShard(
-            List<Member> founders, Optional<String> initialHash, List<String> holders, Optional<ReplicaMove> move) {
+            List<Member> founders,
+            Optional<String> initialHash,
+            List<String> holders,
+            Optional<ReplicaMove> move,
+            Optional<ShardRecovery> recovery) {
         public DataShard {
             founders = List.copyOf(founders);
             holders = holders.stream().sorted().toList();
         }
 
         DataShard(List<Member> founders, Optional<String> initialHash) {
-            this(founders, initialHash, founders.stream().map(Member::label).toList(), Optional.empty());
+            this(
+                    founders,
+                    initialHash,
+                    founders.stream().map(Member::label).toList(),
+                    Optional.empty(),
+                    Optional.empty());
+        }
+
+        /** Returns the generation of the last recovery. A replica from before it must not be opened. */
+        public Generation generation() {
+            return recovery.map(ShardRecovery::generation).orElse(Generation.FIRST);
+        }
+
+        /** Returns the shard with no replica but that of a recovery. */
+        public DataShard recovered(ShardRecovery decided) {
+            return withRecovery(decided)
+                    .withHolders(List.of(decided.founder().label()))
+                    .withMove(Optional.empty());
+        }
+
+        DataShard withRecovery(ShardRecovery last) {
+            return new DataShard(founders, initialHash, holders, move, Optional.of(last));
         }
 
         /**
@@ -69,11 +96,11 @@ public record Layout(
         }
 
         public DataShard withHolders(List<String> nodes) {
-            return new DataShard(founders, initialHash, nodes, move);
+            return new DataShard(founders, initialHash, nodes, move, recovery);
         }
 
         public DataShard withMove(Optional<ReplicaMove> next) {
-            return new DataShard(founders, initialHash, holders, next);
+            return new DataShard(founders, initialHash, holders, next, recovery);
         }
     }
 

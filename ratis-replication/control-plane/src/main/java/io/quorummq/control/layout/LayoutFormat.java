@@ -28,6 +28,7 @@ import java.util.function.UnaryOperator;
  * shard 1 n1/UUID/10.0.0.1:7400 n2/UUID/10.0.0.2:7400 n3/UUID/10.0.0.3:7400
  * copy 1 HASH
  * replicas 1 n1 n3 n4
+ * recovered 1 1 n3/UUID/10.0.0.3:7400 UUID replica
  * move 1 n3/UUID/10.0.0.3:17410 n5/UUID/10.0.0.5:7400 UUID n3 is being drained
  * tenant acme 1
  * ranges default orders~ordert:1
@@ -83,6 +84,7 @@ public final class LayoutFormat {
         if (!shard.holders().equals(new Layout.DataShard(shard.founders(), shard.initialHash()).holders())) {
             lines.add("replicas " + number + " " + String.join(" ", shard.holders()));
         }
+        shard.recovery().ifPresent(recovery -> lines.add("recovered " + number + " " + recovery.text()));
         shard.move().ifPresent(move -> lines.add("move " + move.text()));
         layout.tenantsOn(number).stream()
                 .filter(tenant -> layout.shardOf(tenant) == number)
@@ -132,6 +134,7 @@ public final class LayoutFormat {
             }
             case "copy" -> changeLastShard(key, shard -> new Layout.DataShard(shard.founders(), Optional.of(value)));
             case "replicas" -> changeLastShard(key, shard -> shard.withHolders(List.of(value.split(" ", -1))));
+            case "recovered" -> changeLastShard(key, shard -> shard.withRecovery(ShardRecovery.parse(value)));
             case "move" ->
                 changeLastShard(key, shard -> shard.withMove(Optional.of(ReplicaMove.parse(key + " " + value))));
             case "split" -> split = Optional.of(ShardSplit.parse(key + " " + value));

@@ -4,28 +4,34 @@ package io.quorummq.control.outbox;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.ActiveBroker;
+import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.outbox.ShardTransport;
-import io.quorummq.core.artemis.feature.remote.LinkTransport;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** Carries the batches of outboxes and the requests of remote consumers to the leader of another shard, which may be this node. */
-public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerClient peers)
-        implements ShardTransport, LinkTransport, NodeService {
-    private static final String OUTBOX = "outbox";
-    private static final String LINK = "link";
-
+/**
+ * Carries the batches of outboxes and the requests of remote consumers to the leader of another shard, which may be
+ * this node. Each request and response ends with its sender's shard and applied index, which the receiver records as a
+ * {@linkplain ShardDependencies dependency}.
+ */
+public record PeerShardTransport(Shards shards, ReplicatedLayout layout, FeatureLevel level, PeerClient peers)
+        implements NodeService {
     /** Up to this size, a request of a link shares a stream with the others. */
     private static final int BRIEF_BYTES_MAX = 64 << 10;
 
@@ -33,38 +39,61 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerCli
     private static final Duration CALL_MIN = Duration.ofSeconds(5);
 
     private static final int BYTES_PER_EXTRA_SECOND = 1 << 20;
+    private static final int STAMP_BYTES = 1 + Long.BYTES;
+
+    /** The peer services of an engine. */
+    private enum Service {
+        /** The outboxes below feature level 5, whose messages have no stamp. */
+        PLAIN_OUTBOX("outbox"),
+        OUTBOX("stamped-outbox"),
+        LINK("link");
+
+        private final String id;
+
+        Service(String id) {
+            this.id = id;
+        }
+    }
 
     /** Makes the shard's leader accept requests from other nodes. */
     @Override
     public void attach(Shard shard) {
-        shard.services().add(new EngineService(OUTBOX, shard)).add(new EngineService(LINK, shard));
+        Stream.of(Service.values()).forEach(service -> shard.services().add(new EngineService(service, shard)));
     }
 
-    @Override
-    public int shardOf(TenantName tenant, String name) {
-        return layout.current().shardOf(tenant, name);
+    /** Gives the engine of a shard's new leader its way to the other shards. */
+    public void connect(ActiveBroker broker, int shard, LeaderFiles files) {
+        var sender = new Endpoint(shard, files);
+        broker.remote().connect((owner, request) -> call(sender, Service.LINK, owner, request));
+        broker.outboxes().connect(new ShardTransport() {
+            @Override
+            public int shardOf(TenantName tenant, String name) {
+                return layout.current().shardOf(tenant, name);
+            }
+
+            @Override
+            public CompletableFuture<byte[]> send(int owner, byte[] batch) {
+                return level.allows(FeatureLevel.DISASTER_RECOVERY)
+                        ? call(sender, Service.OUTBOX, owner, batch)
+                        : call(Service.PLAIN_OUTBOX, owner, batch);
+            }
+        });
     }
 
-    @Override
-    public CompletableFuture<byte[]> send(int number, byte[] batch) {
-        return call(OUTBOX, number, batch);
+    private CompletableFuture<byte[]> call(Endpoint sender, Service service, int number, byte[] request) {
+        return call(service, number, sender.stamp(request)).thenApply(sender::accept);
     }
 
-    @Override
-    public CompletableFuture<byte[]> call(int number, byte[] request) {
-        return call(LINK, number, request);
-    }
-
-    private CompletableFuture<byte[]> call(String service, int number, byte[] request) {
+    private CompletableFuture<byte[]> call(Service service, int number, byte[] request) {
         var limit = CALL_MIN.plusSeconds(request.length / BYTES_PER_EXTRA_SECOND);
-        var isBrief = service.equals(LINK) && request.length <= BRIEF_BYTES_MAX;
+        var isBrief = service == Service.LINK && request.length <= BRIEF_BYTES_MAX;
         var shard = shards.find(number);
         var call = shard.flatMap(Shard::serving)
-                .map(leader -> receive(service, leader.broker(), request))
+                .map(leader -> receive(service, number, leader, request))
                 .or(() -> shard.flatMap(Shard::otherLeader)
                         .map(leader -> isBrief
-                                ? peers.callBriefly(leader.peerAddress(), service, request, limit)
-                                : peers.call(leader.peerAddress(), service, request, limit)))
+                                ? peers.callBriefly(leader.peerAddress(), service.id, request, limit)
+                                : peers.call(leader.peerAddress(), service.id, request, limit)))
                 .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException("it has no leader")));
         return call.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failure -> {
             var cause = FutureFailure.cause(failure);
@@ -73,13 +102,50 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerCli
         });
     }
 
-    private static CompletableFuture<byte[]> receive(String service, ActiveBroker broker, byte[] request) {
-        return service.equals(LINK)
-                ? broker.remote().receive(request)
-                : broker.outboxes().receive(request);
+    private static CompletableFuture<byte[]> receive(Service service, int shard, LeaderContext leader, byte[] request) {
+        var broker = leader.broker();
+        if (service == Service.PLAIN_OUTBOX) {
+            return broker.outboxes().receive(request);
+        }
+        var receiver = new Endpoint(shard, leader.files());
+        return CompletableFuture.completedFuture(request)
+                .thenApply(receiver::accept)
+                .thenCompose(plain -> service == Service.LINK
+                        ? broker.remote().receive(plain)
+                        : broker.outboxes().receive(plain))
+                .thenApply(receiver::stamp);
     }
 
-    private record EngineService(String name, Shard shard) implements PeerService {
+    /** The leader of a shard, as the sender or the receiver of a message. */
+    private record Endpoint(int shard, LeaderFiles files) {
+        byte[] stamp(byte[] message) {
+            return ByteBuffer.allocate(message.length + STAMP_BYTES)
+                    .put(message)
+                    .put((byte) shard)
+                    .putLong(files.appliedIndex())
+                    .array();
+        }
+
+        /** Records the stamp of a message before the engine can act on it, and returns the message without it. */
+        byte[] accept(byte[] stamped) {
+            var length = stamped.length - STAMP_BYTES;
+            try {
+                if (stamped[length] != shard) {
+                    files.dependencies()
+                            .add(stamped[length], ByteBuffer.wrap(stamped).getLong(length + 1));
+                }
+            } catch (IOException fenced) {
+                throw new CompletionException(fenced);
+            }
+            return Arrays.copyOf(stamped, length);
+        }
+    }
+
+    private record EngineService(Service service, Shard shard) implements PeerService {
+        @Override
+        public String name() {
+            return service.id;
+        }
 
         @Override
         public CompletableFuture<byte[]> call(byte[] request) {
@@ -88,7 +154,7 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerCli
                 return CompletableFuture.failedFuture(new PeerRejectedException("the node is not its leader"));
             }
             // The sender handles every failure and reports the reason, so nothing needs to be logged here.
-            return receive(name, leader.get().broker(), request).exceptionally(failure -> {
+            return receive(service, shard.number(), leader.get(), request).exceptionally(failure -> {
                 throw new CompletionException(new PeerRejectedException(
                         String.valueOf(FutureFailure.cause(failure).getMessage())));
             });

@@ -137,8 +137,7 @@ public final class PlacementCoordinator implements FounderProvider, NodeService 
     CompletableFuture<Assessment> assess() {
         return currentTerm()
                 .map(this::assess)
-                .orElseGet(() -> CompletableFuture.failedFuture(
-                        new PeerRejectedException("the cluster currently has no leader: try again in a moment")));
+                .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException(metadata.noLeaderMessage())));
     }
 
     /** Returns the planner's input at this moment. The future fails unless this node is the leader of shard 0. */

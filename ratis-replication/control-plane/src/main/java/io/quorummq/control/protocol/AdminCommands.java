@@ -15,6 +15,8 @@ import io.quorummq.control.protocol.AdminRequests.DrainRequest;
 import io.quorummq.control.protocol.AdminRequests.MaintenanceRequest;
 import io.quorummq.control.protocol.AdminRequests.NodeRequest;
 import io.quorummq.control.protocol.AdminRequests.OutboxRequest;
+import io.quorummq.control.protocol.AdminRequests.PartialBackupRequest;
+import io.quorummq.control.protocol.AdminRequests.RecoverRequest;
 import io.quorummq.control.protocol.AdminRequests.RenewalRequest;
 import io.quorummq.control.protocol.AdminRequests.ReplaceNodeRequest;
 import io.quorummq.control.protocol.AdminRequests.ResolveRequest;
@@ -75,6 +77,18 @@ public final class AdminCommands {
 
     public static final CommandType<BackupRequest, BackupResponse> BACKUP =
             CommandType.audited("backup", Target.NODE, BackupRequest.class, BackupResponse.class, Duration.ofHours(12));
+
+    /** This is a separate command because earlier versions would ignore the arguments. */
+    public static final CommandType<PartialBackupRequest, BackupResponse> PARTIAL_BACKUP = CommandType.audited(
+            "partial-backup", Target.NODE, PartialBackupRequest.class, BackupResponse.class, Duration.ofHours(12));
+
+    /** Responds when the recovery is in the layout. It verifies a backup first, if it is given one. */
+    public static final CommandType<RecoverRequest, RecoveryPlan> SHARD_RECOVER = CommandType.audited(
+            "shard-recover", Target.METADATA_LEADER, RecoverRequest.class, RecoveryPlan.class, Duration.ofHours(12));
+
+    /** Responds whether the cluster was paused after a restore. */
+    public static final CommandType<Empty, Boolean> RESUME =
+            CommandType.audited("resume", Target.NODE, Empty.class, Boolean.class, Duration.ofSeconds(90));
 
     public static final CommandType<RenewalRequest, CertificateRenewalResponse> RENEW = CommandType.audited(
             "renew", Target.NODE, RenewalRequest.class, CertificateRenewalResponse.class, Duration.ofSeconds(15));

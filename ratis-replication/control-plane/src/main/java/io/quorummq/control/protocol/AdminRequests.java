@@ -90,6 +90,24 @@ public final class AdminRequests {
     /** Names a configuration revision, or with null the one in effect. */
     public record RevisionRequest(@Nullable Long revision) {}
 
+    /**
+     * Names a shard without a majority, and what it continues from unless that is its best replica.
+     *
+     * @param node the node on which the command runs
+     * @param directory a backup on that node's machine
+     */
+    public record RecoverRequest(
+            int shard, String node, @Nullable String directory, boolean isEmpty, boolean isDryRun) {}
+
+    /**
+     * Names a directory on the machine of the receiving node, and the data shards that a backup skips.
+     *
+     * @param shard their numbers, separated by commas
+     * @param older the backup that stands in for them, or null if they are left empty
+     */
+    public record PartialBackupRequest(
+            String directory, String shard, @Nullable String older) {}
+
     /** Names a directory on the machine of the receiving node. */
     public record BackupRequest(String directory) {}
 

@@ -19,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  * follower does.
  *
  * @param level the cluster's current feature level; see {@link ClusterFeatureLevels}
+ * @param standby null if the cluster has no standby site
  */
 public record ClusterStatus(
         String cluster,
         List<ShardStatus> shards,
         List<String> warnings,
-        @JsonSetter(nulls = Nulls.SET) int level) {
+        @JsonSetter(nulls = Nulls.SET) int level,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StandbyLag standby) {
     /** The value of an index or a lag that is not known. */
     public static final long UNKNOWN = -1;
 
@@ -183,6 +185,11 @@ public record ClusterStatus(
         level = level == 0 ? ClusterFeatureLevels.FIRST_LEVEL : level;
         shards = List.copyOf(shards);
         warnings = List.copyOf(warnings);
+    }
+
+    /** Creates the status of a cluster without a standby site. */
+    public ClusterStatus(String cluster, List<ShardStatus> shards, List<String> warnings, int level) {
+        this(cluster, shards, warnings, level, null);
     }
 
     /** Returns the current feature level and the levels that the nodes support. */

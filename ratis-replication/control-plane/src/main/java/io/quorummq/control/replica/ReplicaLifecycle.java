@@ -3,9 +3,11 @@ package io.quorummq.control.replica;
 
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicaMove;
+import io.quorummq.control.layout.ShardRecovery;
 import io.quorummq.control.placement.MoveExecutor;
 import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.control.shard.Shard;
+import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.consensus.GroupView;
 import io.quorummq.replication.consensus.RaftMember;
@@ -22,14 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, opens and deletes this node's replica of one data shard. A replica is created only for a founder or as the
- * target of a move, and deleted only when the shard's leader has confirmed that it has left. Not thread-safe.
+ * Creates, opens and deletes this node's replica of one data shard. A replica is created only for a founder, as the target
+ * of a move or by a recovery, and deleted only when the shard's leader has confirmed that it has left. Not thread-safe.
  */
 final class ReplicaLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLifecycle.class);
 
     /** The pause between questions about a replica that the layout still lists. Each costs a log entry in shard 0. */
     private static final Duration QUESTION_PAUSE = Duration.ofSeconds(5);
+
+    private static final Duration RECOVERY_PAUSE = Duration.ofSeconds(30);
 
     private final ManagedReplica replica;
     private final Shard shard;
@@ -40,6 +44,7 @@ final class ReplicaLifecycle {
     private volatile ReplicaMarker marker;
     private @Nullable CompletableFuture<Boolean> question;
     private volatile boolean isSuspended;
+    private @Nullable ShardRecovery failedRecovery;
     private long askedAt;
 
     /**
@@ -58,7 +63,7 @@ final class ReplicaLifecycle {
         marker = ReplicaMarker.read(shared.data(), shard.number());
         if (marker.state() == ReplicaMarker.State.LEFT) {
             shared.data().delete(directory);
-        } else if (beginsWithReplica()) {
+        } else if (!isAbandoned() && beginsWithReplica()) {
             replica.create();
         }
     }
@@ -77,6 +82,11 @@ final class ReplicaLifecycle {
             return false;
         }
         return true;
+    }
+
+    /** Returns whether the shard has been recovered since this node got its replica, if it has one. */
+    private boolean isAbandoned() {
+        return marker.isBefore(listed().generation());
     }
 
     private boolean includesSelf(List<Member> nodes) {
@@ -106,9 +116,10 @@ final class ReplicaLifecycle {
 
     /** Returns whether {@link #advance} may have work. May be called on any thread. */
     boolean needsAttention() {
-        return shard.hasReplica()
-                ? shard.member().isEmpty() || isSuspended || mayHaveLeft()
-                : arriving().isPresent();
+        return isAbandoned()
+                || (shard.hasReplica()
+                        ? shard.member().isEmpty() || isSuspended || mayHaveLeft()
+                        : arriving().isPresent());
     }
 
     private boolean mayHaveLeft() {
@@ -119,6 +130,9 @@ final class ReplicaLifecycle {
 
     /** Takes the next step, and returns the founders of the shard if this node has just founded it. */
     List<Member> advance(Runnable beforeOpening) throws IOException {
+        if (isAbandoned() && !tryToRecover(listed().recovery().orElseThrow())) {
+            return List.of();
+        }
         if (shard.hasReplica() && mayHaveLeft()) {
             deleteIfLeft();
         }
@@ -140,8 +154,52 @@ final class ReplicaLifecycle {
         return List.of();
     }
 
+    /** A failure must not keep the node from starting, because the operator may have to choose other files. */
+    private boolean tryToRecover(ShardRecovery recovery) {
+        var now = shared.scheduler().nanoTime();
+        if (recovery.equals(failedRecovery) && now - askedAt < RECOVERY_PAUSE.toNanos()) {
+            return false;
+        }
+        try {
+            recover(recovery);
+            return true;
+        } catch (IOException e) {
+            LOG.error(
+                    "Failed to recover shard {}: {}. Will retry in {} s, unless 'quorummq shard recover' is given other files",
+                    shard.name(),
+                    FileFailure.text(e),
+                    RECOVERY_PAUSE.toSeconds());
+            failedRecovery = recovery;
+            askedAt = shared.scheduler().nanoTime();
+            return false;
+        }
+    }
+
+    private void recover(ShardRecovery recovery) throws IOException {
+        if (shard.hasReplica()) {
+            shard.discardReplica();
+        }
+        isSuspended = false;
+        question = null;
+        var files = new RecoveredFiles(shared.data(), shard, recovery);
+        files.abandon();
+        var next = new ReplicaMarker(ReplicaMarker.State.LEFT, marker.replica(), recovery.generation());
+        if (recovery.node().equals(shared.identity().self().id())) {
+            files.rebuild();
+            next = new ReplicaMarker(
+                    ReplicaMarker.State.RECOVERED,
+                    Optional.of(recovery.founder().id()),
+                    recovery.generation());
+        }
+        next.write(shared.data(), shard.number());
+        marker = next;
+        if (next.state() == ReplicaMarker.State.RECOVERED) {
+            replica.create();
+        }
+    }
+
     private void create(UUID id) throws IOException {
-        var joining = new ReplicaMarker(ReplicaMarker.State.JOINING, Optional.of(id));
+        var joining = new ReplicaMarker(ReplicaMarker.State.JOINING, Optional.of(id), listed().generation());
         shared.data().delete(directory);
         joining.write(shared.data(), shard.number());
         replica.create();
@@ -152,6 +210,15 @@ final class ReplicaLifecycle {
         var state = marker.state();
         if (state == ReplicaMarker.State.STARTED) {
             replica.open(id(), List.of(), RaftMember.StartupMode.RESTART);
+            return List.of();
+        }
+        if (state == ReplicaMarker.State.RECOVERED) {
+            var self = shared.identity().self();
+            replica.open(
+                    id(),
+                    List.of(new Member(id(), self.label(), self.host(), self.port())),
+                    RaftMember.StartupMode.FIRST_START);
+            mark(ReplicaMarker.State.STARTED);
             return List.of();
         }
         // The founders in a restored layout are the members of the cluster that was backed up.

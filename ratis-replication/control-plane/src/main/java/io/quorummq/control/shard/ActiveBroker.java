@@ -65,8 +65,12 @@ public final class ActiveBroker implements ShardEngine {
         pusher = listener;
     }
 
-    /**
-     * Makes the broker take its connections from the gateway instead of opening ports. Must be called before the broker
+    /** Works like {@link EmbeddedArtemis#pauseAfterRestore}. */
+    public void pauseAfterRestore() {
+        engine.pauseAfterRestore();
+    }
+
+    /** Makes the broker take its connections from the gateway instead of opening ports. Must be called before the broker
      * is started.
      */
     public void serveBehind(Gateway nodeGateway, int shardNumber) {

@@ -6,6 +6,7 @@ import io.quorummq.replication.leadership.LeaderLog;
 import io.quorummq.replication.leadership.Leadership;
 import io.quorummq.replication.leadership.LeadershipHandler;
 import io.quorummq.replication.state.StoreState;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     private final LongSupplier nanoTicker;
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile @Nullable LeaderContext serving;
+    private volatile @Nullable LeaderFiles sealed;
     private volatile Duration lastActivation = Duration.ZERO;
 
     /** The files and the engine of the term in which this node is currently serving. */
@@ -40,6 +42,11 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     /** Creates the broker of a new leader without starting it, after writing any files that must exist first. */
     public interface BrokerPreparer {
         ShardEngine prepare(LeaderFiles files) throws Exception;
+
+        /** Returns whether the shard has been handed to another site, in which case its leader starts no engine. */
+        default boolean isSealed(LeaderFiles files) throws IOException {
+            return false;
+        }
     }
 
     LeaderBrokerLifecycle(
@@ -58,6 +65,11 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     /** Returns the current leader context, if this node is serving. Callers must not cache the result. */
     Optional<LeaderContext> serving() {
         return Optional.ofNullable(serving);
+    }
+
+    /** Returns the files of the current term, if this node is the leader of a sealed shard. */
+    public Optional<LeaderFiles> sealed() {
+        return Optional.ofNullable(sealed);
     }
 
     /** Returns a future that completes when this node first starts serving, or fails if its first attempt fails. */
@@ -80,6 +92,12 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
         var begun = nanoTicker.getAsLong();
         var files = new LeaderFiles(log, state.get().store());
         try {
+            if (activation.isSealed(files)) {
+                sealed = files;
+                first.complete(null);
+                change.signal();
+                return;
+            }
             var broker = activation.prepare(files);
             broker.start();
             serving = new LeaderContext(files, broker);
@@ -127,6 +145,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     public void deactivate(Consumer<ShardEngine> way) {
         var last = serving;
         serving = null;
+        sealed = null;
         change.signal();
         if (last != null) {
             way.accept(last.engine());

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -42,6 +43,10 @@ import org.jspecify.annotations.Nullable;
  * while this node is the leader.
  */
 public final class Shard implements AutoCloseable {
+    /** Ends the messages about a missing majority. */
+    public static final String RECOVERY_HINT =
+            "If most nodes are lost for good, see docs/operations/disaster-recovery.md";
+
     private final ReplicaSpec spec;
     private final ShardId id;
     private final InstantSource wall;
@@ -199,6 +204,10 @@ public final class Shard implements AutoCloseable {
                         + members.stream().map(Member::label).collect(Collectors.joining(", "))));
     }
 
+    public UUID cluster() {
+        return spec.cluster();
+    }
+
     public ShardId id() {
         return id;
     }
@@ -310,6 +319,17 @@ public final class Shard implements AutoCloseable {
         });
     }
 
+    /** Returns the endpoint of the leader's replica, whether or not the leader runs an engine. */
+    public Optional<NodeAddress> leaderAddress() {
+        return isLeader() ? Optional.of(address()) : otherLeader().map(Member::peerAddress);
+    }
+
+    /** Returns the error for a request that needs the leader. */
+    public String noLeaderMessage() {
+        return (number() == 0 ? "the cluster" : "shard " + name()) + " currently has no leader: try again in a moment. "
+                + RECOVERY_HINT;
+    }
+
     /** Returns the peer endpoints of the group's other members. */
     public List<NodeAddress> otherAddresses() {
         return running().stream()
@@ -344,13 +364,15 @@ public final class Shard implements AutoCloseable {
         }
         return isLeader()
                 ? "this node is the leader and is loading its queues"
-                : "waiting for a leader: a majority of the nodes must be running";
+                : "waiting for a leader: a majority of the nodes must be running. " + RECOVERY_HINT;
     }
 
     /** Returns the state to report while this node is the leader but is not serving yet. */
     public Optional<String> activationState() {
         return Optional.of(ReplicaStatus.OPENING)
-                .filter(opening -> isLeader() && serving().isEmpty());
+                .filter(opening -> isLeader()
+                        && serving().isEmpty()
+                        && leaderBroker.sealed().isEmpty());
     }
 
     /** Returns a description of the known corruption in this replica, if any. */

@@ -98,8 +98,7 @@ public final class ShardCommands implements PeerService {
     private CompletableFuture<byte[]> forward(ClusterRequest request) {
         var leader = shard.otherLeader();
         if (leader.isEmpty() || request.arguments().containsKey(FORWARDED)) {
-            return reject((shard.number() == 0 ? "the cluster" : "shard " + shard.name())
-                    + " currently has no leader: try again in a moment");
+            return reject(shard.noLeaderMessage());
         }
         return peers.call(
                 leader.get().peerAddress(),

@@ -69,7 +69,7 @@ record CopyDirectories(DataDirectory data) {
         data.delete(of(split));
     }
 
-    private Path of(long split) {
+    Path of(long split) {
         return data.path().resolve(PREFIX + split);
     }
 }

@@ -90,9 +90,18 @@ final class SourcePreparation {
         return split.equals(planned) && leader.equals(serving);
     }
 
-    /** Takes the next step if it is due. Must be called periodically, from one thread. */
-    void advance() throws IOException {
+    /**
+     * Takes the next step if it is due. Must be called periodically, from one thread.
+     *
+     * @param nodes the members of the cluster, or none if they are unknown
+     */
+    void advance(List<Member> nodes) throws IOException {
         if (isOver) {
+            return;
+        }
+        if (!nodes.isEmpty() && split.founders().stream().noneMatch(nodes::contains)) {
+            isOver = true;
+            cancel("the cluster has been restored or promoted since the split began");
             return;
         }
         poll.refresh();

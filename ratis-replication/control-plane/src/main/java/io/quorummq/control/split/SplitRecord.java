@@ -51,7 +51,7 @@ record SplitRecord(ShardSplit split, long term, long clockMillis, Set<Long> tran
                 .filter(record -> record.split.number() == split.number());
     }
 
-    private static SplitRecord parse(String text) {
+    static SplitRecord parse(String text) {
         var values = new HashMap<String, String>();
         text.lines().map(line -> line.split("=", 2)).forEach(pair -> values.put(pair[0], pair[1]));
         return new SplitRecord(

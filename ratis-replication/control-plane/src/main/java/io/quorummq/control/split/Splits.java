@@ -4,6 +4,7 @@ package io.quorummq.control.split;
 import io.quorummq.control.backup.BackupProgress;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardSplit;
+import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStep;
@@ -12,6 +13,7 @@ import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.DataDirectory;
+import io.quorummq.control.shard.LocalDataDirectory;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.Scheduler;
@@ -19,7 +21,9 @@ import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.snapshot.DiskSpace;
+import io.quorummq.replication.store.FileName;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * </ol>
  */
 public final class Splits implements NodeService {
+    /** The replicated file in which a shard records its last split. */
+    public static final FileName RECORD = SplitRecord.FILE;
+
     private static final Logger LOG = LoggerFactory.getLogger(Splits.class);
 
     private final Shards shards;
@@ -167,7 +174,26 @@ public final class Splits implements NodeService {
         if (preparation == null || !preparation.isFor(split, leader.get())) {
             preparation = new SourcePreparation(split, source.get(), leader.get(), engine, peers, scheduler::nanoTime);
         }
-        preparation.advance();
+        preparation.advance(shards.metadata().members());
+    }
+
+    /** Returns the number of shards that must exist because of a split that this node's replica has committed, or 0. */
+    public static int shardsNeededBy(Shard shard) {
+        var files = new ClusterFiles(() -> shard.state().store());
+        return files.version(SplitRecord.FILE)
+                .map(version -> shardsNeededBy(files.text(version).orElseThrow()))
+                .orElse(0);
+    }
+
+    /** Works like {@link #shardsNeededBy(Shard)}, given the text of the shard's {@link #RECORD}. */
+    public static int shardsNeededBy(String record) {
+        var last = SplitRecord.parse(record);
+        return last.hash().isEmpty() ? 0 : last.split().target() + 1;
+    }
+
+    /** Returns the directory in which a node keeps its copy for a split until the new shard opens. */
+    public static Path copyDirectory(Path data, ShardSplit split) {
+        return new CopyDirectories(new LocalDataDirectory(data)).of(split.number());
     }
 
     /** Completes what a split has left to a shard's new leader. No engine may start unless this method has returned. */

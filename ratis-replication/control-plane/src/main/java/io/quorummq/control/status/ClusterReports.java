@@ -9,6 +9,7 @@ import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.control.protocol.SplitStatus;
+import io.quorummq.control.protocol.StandbyLag;
 import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
@@ -38,6 +39,7 @@ public final class ClusterReports implements NodeService {
     private final Function<Shard, ClusterStatusCollector> collectors;
     private final ReplicaVerifier verifier;
     private final Supplier<Optional<SplitStatus>> lastSplit;
+    private final Supplier<Optional<StandbyLag>> standby;
     private final PeerClient peers;
 
     /**
@@ -52,7 +54,9 @@ public final class ClusterReports implements NodeService {
             Function<Shard, ClusterStatusCollector> collectors,
             ReplicaVerifier verifier,
             Supplier<Optional<SplitStatus>> lastSplit,
+            Supplier<Optional<StandbyLag>> standby,
             PeerClient peers) {
+        this.standby = standby;
         this.self = self;
         this.shards = shards;
         this.layout = layout;
@@ -90,7 +94,12 @@ public final class ClusterReports implements NodeService {
             var all = new ArrayList<>(first.shards());
             rest.forEach(
                     shard -> all.add(shard.withTenants(now.tenantsOn(all.size()).size())));
-            return new ClusterStatus(first.cluster(), all, first.warnings(), first.level());
+            return new ClusterStatus(
+                    first.cluster(),
+                    all,
+                    first.warnings(),
+                    first.level(),
+                    standby.get().orElse(null));
         });
     }
 

@@ -173,4 +173,10 @@ record SimulatedOwnership(int shard, EngineFiles files, FutureExecutor control) 
     public CompletionStage<Void> renew(TenantName name) {
         throw new UnsupportedOperationException("credentials are not simulated");
     }
+
+    /** No simulated shard loses its data. */
+    @Override
+    public CompletionStage<Boolean> restorePart(Tenant tenant) {
+        return CompletableFuture.completedFuture(false);
+    }
 }

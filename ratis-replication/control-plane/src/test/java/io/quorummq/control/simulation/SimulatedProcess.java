@@ -159,6 +159,7 @@ final class SimulatedProcess {
                 this::collectorOf,
                 new ReplicaVerifier(self, peers),
                 splitCommands::lastSplit,
+                Optional::empty,
                 peers);
         var balancer = new LeaderBalancer(self, shards, layout, reports::status, BALANCE_AFTER, scheduler::nanoTime);
         return List.of(

@@ -131,7 +131,7 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
 
     /** Starts the periodic check-backs, but only once half messages are in use. */
     private synchronized void scheduleCheckBacks() {
-        if (isServing && next == null && !queues.isEmpty()) {
+        if (isServing && !context.isPaused() && next == null && !queues.isEmpty()) {
             next = server.getScheduledPool()
                     .scheduleWithFixedDelay(this::runCheckBacks, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         }

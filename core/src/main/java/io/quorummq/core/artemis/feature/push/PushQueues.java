@@ -94,9 +94,11 @@ public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQSer
 
     private void scan() {
         open.values().removeIf(LeasedPushQueue::isClosed);
-        open.values()
-                .forEach(queue ->
-                        BackgroundTasks.logFailure(queue.evictOldest(), "discarding old messages from a push queue"));
+        if (!context.isPaused()) {
+            open.values()
+                    .forEach(queue -> BackgroundTasks.logFailure(
+                            queue.evictOldest(), "discarding old messages from a push queue"));
+        }
     }
 
     @Override

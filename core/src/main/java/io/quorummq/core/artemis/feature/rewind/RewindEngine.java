@@ -188,6 +188,9 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
 
     @Override
     public void start() {
+        if (context.isPaused()) {
+            return;
+        }
         next = server.getScheduledPool()
                 .scheduleWithFixedDelay(this::maintain, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }

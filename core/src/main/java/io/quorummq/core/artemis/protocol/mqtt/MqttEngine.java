@@ -33,6 +33,7 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
     private static final int IDLE_SESSIONS_DIVISOR = 8;
 
     private final ActiveMQServer server;
+    private final EngineContext context;
     private final MqttSessionJournal journal;
     private final SubscriptionStore subscriptions;
     private final RetainedMessages retained;
@@ -57,6 +58,7 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
             TextLimits texts,
             long packetBytesMax) {
         this.server = server;
+        this.context = context;
         this.texts = texts;
         this.refusals = new RejectionLog("MQTT request", context.clock());
         this.journal = new MqttSessionJournal(server, context.level());
@@ -101,7 +103,10 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
             var interval = server.getConfiguration().getMqttSessionScanInterval();
             scan = server.getScheduledPool()
                     .scheduleWithFixedDelay(
-                            () -> sessions.scan(this::isClosed), interval, interval, TimeUnit.MILLISECONDS);
+                            () -> sessions.scan(() -> context.isPaused() || isClosed()),
+                            interval,
+                            interval,
+                            TimeUnit.MILLISECONDS);
         }
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.Target;
 import io.quorummq.control.protocol.TenantListing;
+import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shards;
@@ -14,6 +15,7 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantOwnership;
 import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Scheduler;
 import java.time.Duration;
@@ -42,6 +44,7 @@ final class OwnerCommands {
     private static final CommandType<RecordRequest, TenantListing> REQUIRE_EMPTY =
             changeOfRecord("tenant-require-empty");
     private static final CommandType<RecordRequest, TenantListing> MERGE_RANGES = changeOfRecord("tenant-merge-ranges");
+    private static final CommandType<RecordRequest, TenantListing> RESTORE_PART = changeOfRecord("tenant-restore-part");
     private static final CommandType<RecordRequest, TenantListing> RESERVE_NAME = changeOfRecord("tenant-reserve-name");
     private static final CommandType<RecordRequest, TenantListing> RELEASE_NAME = changeOfRecord("tenant-release-name");
     private static final CommandType<Empty, TenantListing> RECORDS = CommandType.reading(
@@ -81,6 +84,7 @@ final class OwnerCommands {
                                 .adopt(request.tenant())
                                 .thenApply(
                                         known -> TenantListing.of(known.stream().toList())))),
+                CommandHandler.of(RESTORE_PART, OwnerCommands::restorePart),
                 handler(DROP, TenantOwnership::drop),
                 handler(REQUIRE_EMPTY, TenantOwnership::requireEmpty),
                 handler(MERGE_RANGES, TenantOwnership::mergeRanges),
@@ -101,6 +105,19 @@ final class OwnerCommands {
                 (request, context) ->
                         respond(change.apply(tenants(context.leader()).ownership(), request.tenant())
                                 .thenApply(done -> TenantListing.of(List.of()))));
+    }
+
+    private static CompletableFuture<TenantListing> restorePart(RecordRequest request, CommandContext context) {
+        return respond(tenants(context.leader())
+                .ownership()
+                .restorePart(request.tenant())
+                .thenApply(isStored -> {
+                    if (isStored) {
+                        BackgroundTasks.logFailure(
+                                context.shard().raft().resign(), "restarting a shard whose tenant was restored");
+                    }
+                    return TenantListing.of(List.of());
+                }));
     }
 
     static Tenants tenants(LeaderContext leader) {
@@ -135,6 +152,10 @@ final class OwnerCommands {
 
     CompletableFuture<?> requireEmpty(int shard, Tenant tenant) {
         return change(shard, REQUIRE_EMPTY, tenant);
+    }
+
+    CompletableFuture<?> restorePart(int shard, Tenant tenant) {
+        return change(shard, RESTORE_PART, tenant);
     }
 
     CompletableFuture<?> mergeRanges(int shard, Tenant tenant) {

@@ -254,7 +254,23 @@ final class PlacementSteps {
     }
 
     /**
-     * Returns the tenants that need to be {@linkplain #settle settled}, given a data shard's records. Those may be
+     * Gives a data shard that has started empty the records that a split had given it. The other tenants are adopted as
+     * new ones are.
+     */
+    void restoreLostParts(int shard, List<Tenant> theirs) {
+        var known = theirs.stream().collect(Collectors.toMap(Tenant::name, record -> record));
+        for (var recorded : records()) {
+            var tenant = recorded.withRanges(layout.current().rangesOf(recorded.name()));
+            var record = known.get(tenant.name());
+            if ((tenant.name().isDefault() || !tenant.ranges().isEmpty())
+                    && tenant.shards().contains(shard)
+                    && (record == null || tenant.isLostIn(record, shard))) {
+                await(owners.restorePart(shard, tenant));
+            }
+        }
+    }
+
+    /** Returns the tenants that need to be {@linkplain #settle settled}, given a data shard's records. Those may be
      * outdated, because settling asks the owner again.
      */
     List<TenantName> disagreements(int shard, List<Tenant> theirs) {

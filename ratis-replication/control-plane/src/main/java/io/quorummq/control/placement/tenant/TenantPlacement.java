@@ -196,6 +196,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     private CompletableFuture<Void> reconcile(int shard, List<Tenant> theirs) {
         return run(steps -> {
+            attempt(() -> steps.restoreLostParts(shard, theirs));
             steps.disagreements(shard, theirs).forEach(name -> attempt(() -> steps.settle(name)));
             theirs.stream()
                     .filter(tenant -> tenant.shard() == shard)

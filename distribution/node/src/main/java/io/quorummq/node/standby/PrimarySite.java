@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.standby;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.layout.ReplicatedLayout;
+import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.metadata.ReplicatedFeatureLevel;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.control.protocol.StandbyLag;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.recovery.LogShipper;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandHandler;
+import io.quorummq.control.shard.Shard;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.store.FileId;
+import io.quorummq.replication.store.Generation;
+import io.quorummq.replication.store.Store;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A primary node's part in a pairing. It opens the standby port while the cluster has a standby, reports the lag, and
+ * notices when the other site has taken over.
+ */
+public final class PrimarySite implements NodeService {
+    /** Pairs the cluster with a standby. */
+    public static final CommandType<PairRequest, Empty> PAIR = CommandType.audited(
+            "standby-create", Target.METADATA_LEADER, PairRequest.class, Empty.class, Duration.ofSeconds(30));
+
+    /** Responds whether the cluster had a standby. */
+    public static final CommandType<Empty, Boolean> UNPAIR = CommandType.audited(
+            "standby-remove", Target.METADATA_LEADER, Empty.class, Boolean.class, Duration.ofSeconds(30));
+
+    private static final Logger LOG = LoggerFactory.getLogger(PrimarySite.class);
+
+    private final SiteFiles files;
+    private final ClusterConfiguration cluster;
+    private final NodeAddress address;
+    private final Shard metadata;
+    private final ClusterFiles replicated;
+    private final PrimaryCommands commands;
+    private final BooleanSupplier isReady;
+    private final InstantSource wall;
+    private volatile StandbyLagTracker tracker;
+    private volatile Optional<String> portProblem = Optional.empty();
+    private @Nullable SitePort port;
+    private @Nullable FileId readPairing;
+    private boolean isClosed;
+
+    /** Holds a {@link SitePairing} as JSON, or in a dry run null to ask whether the cluster can be paired. */
+    public record PairRequest(@Nullable String pairing, boolean isDryRun) {}
+
+    /** The parts of a node that its standby depends on. */
+    public record Components(
+            Shards shards,
+            ReplicatedLayout layout,
+            ReplicatedFeatureLevel level,
+            LogShipper shipper,
+            PeerClient peers) {}
+
+    /**
+     * Creates the service, or throws {@link ConfigurationException} if the instance is not a primary.
+     *
+     * @param address the endpoint of this node's peer port
+     */
+    public PrimarySite(
+            InstanceDirectory home, NodeAddress address, Components node, BooleanSupplier isReady, InstantSource wall) {
+        files = new SiteFiles(home);
+        if (files.role().filter(role -> role != SiteRole.PRIMARY).isPresent()) {
+            throw new ConfigurationException(
+                    home.directory() + " is a node of a standby site, which only 'quorummq run' can start");
+        }
+        this.address = address;
+        this.isReady = isReady;
+        this.wall = wall;
+        cluster = files.cluster();
+        metadata = node.shards().metadata();
+        replicated = new ClusterFiles(this::store);
+        commands = new PrimaryCommands(files, node.shards(), node.layout(), node.level(), node.shipper(), node.peers());
+        tracker = new StandbyLagTracker(wall);
+    }
+
+    private Store store() {
+        return metadata.state().store();
+    }
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(PAIR, (request, context) -> pair(request, context.files())),
+                CommandHandler.of(UNPAIR, (request, context) -> unpair(context.files())),
+                CommandHandler.of(ShardSeal.STEP, (request, context) -> ShardSeal.step(context.shard(), request.id())));
+    }
+
+    private synchronized CompletableFuture<Empty> pair(PairRequest request, LeaderFiles leader)
+            throws PeerRejectedException, IOException {
+        if (!commands.level().allows(FeatureLevel.DISASTER_RECOVERY)) {
+            throw new PeerRejectedException(
+                    "a standby needs feature level " + FeatureLevel.DISASTER_RECOVERY + ": upgrade all nodes first");
+        }
+        if (isPaired(leader)) {
+            throw new PeerRejectedException(
+                    "the cluster already has a standby site: remove it first with 'quorummq standby remove'");
+        }
+        var text = request.pairing();
+        if (text == null) {
+            return CompletableFuture.completedFuture(Empty.INSTANCE);
+        }
+        if (parse(text).isEmpty()) {
+            throw new PeerRejectedException("the pairing does not name this cluster and one other");
+        }
+        return leader.replace(SitePairing.FILE, UTF_8.encode(text)).thenApply(written -> Empty.INSTANCE);
+    }
+
+    /** An empty file tells the other nodes that the pairing is gone, which a missing one on a lagging node would not. */
+    private CompletableFuture<Boolean> unpair(LeaderFiles leader) throws IOException {
+        return isPaired(leader)
+                ? leader.replace(SitePairing.FILE, UTF_8.encode("\n")).thenApply(written -> true)
+                : CompletableFuture.completedFuture(false);
+    }
+
+    private boolean isPaired(LeaderFiles leader) throws IOException {
+        return leader.readAll(SitePairing.FILE)
+                .flatMap(bytes -> parse(UTF_8.decode(bytes).toString()))
+                .isPresent();
+    }
+
+    private Optional<SitePairing> parse(String text) {
+        return Optional.of(text)
+                .filter(json -> !json.isBlank())
+                .map(json -> JsonCodec.parse(json, SitePairing.class))
+                .filter(pairing -> pairing.partnerOf(cluster.clusterId()).isPresent());
+    }
+
+    /** Opens the port before the replicas, so that the other nodes of a promotion see that it has been decided. */
+    @Override
+    public synchronized void start() {
+        openPort();
+    }
+
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("serve the standby site", this::check));
+    }
+
+    private synchronized void check() {
+        if (isClosed || isDemoted()) {
+            return;
+        }
+        try {
+            followPairing();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (files.find().isPresent()) {
+            recordSeal();
+            openPort();
+            tracker.measure(commands.shipper());
+        }
+    }
+
+    private void followPairing() throws IOException {
+        var version = replicated.version(SitePairing.FILE).filter(found -> !found.equals(readPairing));
+        var text = version.flatMap(replicated::text);
+        if (text.isEmpty()) {
+            return;
+        }
+        var pairing = parse(text.get());
+        if (!pairing.map(SitePairing::id).equals(files.find().map(SiteState::pairing))) {
+            closePort();
+            if (pairing.isPresent()) {
+                files.join(
+                        pairing.get(),
+                        SiteRole.PRIMARY,
+                        Generation.ofIndex(store().applied().index()).number());
+            } else {
+                files.leave();
+            }
+            tracker = new StandbyLagTracker(wall);
+        }
+        readPairing = version.orElseThrow();
+    }
+
+    /** Leaves the state as it is while the replica is closed. */
+    private void recordSeal() {
+        if (replicated.version(SitePairing.FILE).isPresent()) {
+            var seal = ShardSeal.in(this::store, cluster.clusterId())
+                    .map(ShardSeal::id)
+                    .orElse(null);
+            files.update(state -> state.role() == SiteRole.PRIMARY ? state.withSeal(seal) : state);
+        }
+    }
+
+    private void openPort() {
+        if (port == null && files.find().isPresent()) {
+            try {
+                port = new SitePort(files, address, this::status, this::heard, commands.services());
+                portProblem = Optional.empty();
+            } catch (IOException e) {
+                if (portProblem.isEmpty()) {
+                    LOG.error("Failed to open the standby port: {}. Will keep retrying.", e.getMessage());
+                }
+                portProblem = Optional.of(cluster.self() + ": the standby port cannot be opened: " + e.getMessage());
+            }
+        }
+    }
+
+    private SiteStatus status() {
+        var state = files.state();
+        var nodes = metadata.members().stream().collect(Collectors.toMap(Member::label, Member::peerAddress));
+        var site = nodes.containsKey(cluster.self()) ? new Site(cluster.clusterId(), nodes) : Site.of(cluster);
+        return new SiteStatus(
+                site,
+                cluster.self(),
+                state.role(),
+                state.generation(),
+                state.promotion(),
+                state.seal(),
+                state.seal() == null && isReady.getAsBoolean(),
+                SiteStatus.Progress.NONE);
+    }
+
+    private void heard(SiteStatus node) {
+        if (node.generation() > files.state().generation() && !isDemoted()) {
+            recordSeal();
+            files.update(state -> state.afterHearing(node));
+            LOG.warn(
+                    "Node {} of cluster {} knows of a newer primary, so this node stops serving and becomes a standby",
+                    node.node(),
+                    node.site().cluster());
+        } else if (!node.site().cluster().equals(cluster.clusterId())
+                && !node.role().isPromoted()) {
+            tracker.heard(node);
+        }
+    }
+
+    /** Returns whether another site has taken over, in which case this node must be closed at once. */
+    public boolean isDemoted() {
+        return files.role().equals(Optional.of(SiteRole.DEMOTING));
+    }
+
+    /** Returns the lag of the standby site, if there is one. */
+    public Optional<StandbyLag> lag() {
+        return files.find().map(state -> tracker.lag(state.other()));
+    }
+
+    /** Only one node reports on the standby, because all of them see the same. */
+    @Override
+    public List<String> warnings() {
+        var warnings = new ArrayList<>(portProblem.stream().toList());
+        files.find().filter(state -> metadata.otherLeader().isEmpty()).ifPresent(state -> {
+            if (state.seal() != null) {
+                warnings.add(
+                        "the cluster is sealed for a switchover and serves no clients: repeat 'quorummq standby switchover' on the standby, or add --cancel");
+            }
+            warnings.addAll(tracker.warnings(state.other()));
+        });
+        return warnings;
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        gauge(
+                registry,
+                "quorummq.standby.lag.seconds",
+                "Age of the oldest confirmed write that the standby site may lack",
+                StandbyLag::seconds);
+        gauge(
+                registry,
+                "quorummq.standby.lag.bytes",
+                "Size of the committed log entries that the standby site lacks",
+                StandbyLag::bytes);
+        gauge(
+                registry,
+                "quorummq.standby.missing.nodes",
+                "Standby nodes that do not follow or have no complete copy",
+                lag -> lag.nodes() - lag.following());
+    }
+
+    private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<StandbyLag> value) {
+        Gauge.builder(name, () -> lag().map(value::applyAsDouble).orElse(Double.NaN))
+                .description(description + "; NaN without a standby")
+                .register(registry);
+    }
+
+    private void closePort() {
+        if (port != null) {
+            port.close();
+            port = null;
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        closePort();
+    }
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.standby;
+
+import io.quorummq.core.thread.Futures;
+import io.quorummq.replication.peer.NodeAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The status of all nodes of both sites at one moment.
+ *
+ * @param local the nodes of the site on which the command runs
+ */
+public record SiteSurvey(List<NodeEntry> local, List<NodeEntry> remote) {
+    /**
+     * One node.
+     *
+     * @param address its peer endpoint
+     * @param failure why it has no status, or an empty string
+     */
+    public record NodeEntry(String node, NodeAddress address, Optional<SiteStatus> status, String failure) {
+        boolean is(Predicate<SiteStatus> condition) {
+            return status.filter(condition).isPresent();
+        }
+    }
+
+    public SiteSurvey {
+        local = List.copyOf(local);
+        remote = List.copyOf(remote);
+    }
+
+    /** Asks all nodes, which takes a few seconds at most. */
+    static SiteSurvey take(SiteFiles files, SiteClient client) {
+        var local = ask(Site.of(files.cluster()), client);
+        var remote = ask(files.state().other(), client);
+        return new SiteSurvey(local.join(), remote.join());
+    }
+
+    static CompletableFuture<List<NodeEntry>> ask(Site site, SiteClient client) {
+        return Futures.allOf(site.nodes().entrySet().stream()
+                .map(node -> client.send(node.getValue(), SiteCommand.STATUS, new SiteCommand.Greeting(null))
+                        .handle((status, failure) -> {
+                            var problem = failure != null
+                                    ? SiteClient.describe(node.getValue(), failure)
+                                    : status.site().cluster().equals(site.cluster())
+                                            ? ""
+                                            : "it belongs to cluster "
+                                                    + status.site().cluster() + ", not to cluster " + site.cluster();
+                            return new NodeEntry(
+                                    node.getKey(),
+                                    node.getValue(),
+                                    problem.isEmpty() ? Optional.of(status) : Optional.empty(),
+                                    problem);
+                        }))
+                .toList());
+    }
+
+    /** Returns the statuses of the nodes that have responded. */
+    public List<SiteStatus> statuses() {
+        return Stream.concat(local.stream(), remote.stream())
+                .flatMap(node -> node.status().stream())
+                .toList();
+    }
+}

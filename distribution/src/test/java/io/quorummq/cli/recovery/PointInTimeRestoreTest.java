@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.cli.Runbook;
+import io.quorummq.cli.ShardedCluster;
+import io.quorummq.cli.SpreadTenant;
+import io.quorummq.config.Port;
+import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.localcluster.NodeMetrics;
+import jakarta.jms.DeliveryMode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the log archive and {@code restore --until}. */
+@Tag("slow")
+final class PointInTimeRestoreTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void restoreBeforePurgeHasExactlyTheMessagesOfThatMomentAcrossSplit() throws Exception {
+        var backups = Files.createDirectory(directory.resolve("backup"));
+        var here = Queues.numbered("here", 20);
+        var there = Queues.numbered("there", 20);
+        Instant beforeSplit;
+        Instant beforePurge;
+        try (var cluster = archiving(backups)) {
+            var queues = new Queues(cluster);
+            queues.create("here", "there");
+            queues.send("there", List.of("consumed"));
+            beforeSplit = moment();
+            SpreadTenant.splitOff(cluster, "default", "there");
+            assertThat(queues.drain("there", 1)).containsExactly("consumed");
+            awaitArchived(cluster, moment());
+            queues.send("here", here);
+            queues.forward("there", there);
+            try (var connection = cluster.amqp("n1", ShardedCluster.OPERATOR)) {
+                var session = connection.createSession();
+                session.createProducer(session.createQueue("expiring"))
+                        .send(session.createTextMessage("brief"), DeliveryMode.PERSISTENT, 4, 2000);
+            }
+            beforePurge = moment();
+            queues.forward("there", List.of("too late"));
+            try (var client = queues.client()) {
+                client.clearQueue("here").join();
+                client.clearQueue("there").join();
+            }
+            awaitArchived(cluster, beforePurge.plusSeconds(2));
+        }
+
+        try (var restored = ShardedCluster.planned(directory.resolve("new"), 1)) {
+            var offset = restored.port("n1", Port.RAFT) - Port.RAFT.defaultNumber();
+            var runbook = new Runbook(
+                    directory,
+                    Map.of(
+                            "past",
+                            "new/n1",
+                            "1000",
+                            Integer.toString(offset),
+                            "2026-05-31T08:14:59Z",
+                            beforePurge.toString()));
+            assertThat(runbook.run("disaster-recovery.md", "Point-in-time restore", 0))
+                    .contains("Restored the state at " + beforePurge, "cluster resume");
+            restored.start("n1");
+            var queues = new Queues(restored);
+            assertThat(queues.count("here")).isEqualTo(here.size());
+            try (var client = queues.client();
+                    var connection = restored.amqp("n1", ShardedCluster.OPERATOR)) {
+                assertThat(Queues.receive(client, "here")).isEmpty();
+                var session = connection.createSession();
+                assertThat(session.createConsumer(session.createQueue("there")).receiveNoWait())
+                        .isNull();
+                assertThat(session.createConsumer(session.createQueue("expiring"))
+                                .receiveNoWait())
+                        .isNull();
+            }
+            assertThat(queues.count("expiring")).isEqualTo(1);
+            assertThat(restored.status().warnings()).anyMatch(warning -> warning.contains("cluster resume"));
+
+            assertThat(runbook.run("disaster-recovery.md", "Point-in-time restore", 1))
+                    .contains("Resumed");
+
+            assertThat(queues.drain("here", here.size())).isEqualTo(here);
+            assertThat(queues.drain("there", there.size())).isEqualTo(there);
+            assertThat(restored.command("cluster", "resume")).contains("not paused");
+        }
+        try (var restored = new ShardedCluster(directory.resolve("before-split"), 1, 1)) {
+            assertThat(restore(restored, backups, "2100-01-01T00:00:00Z")).contains("ends at");
+            assertThat(restore(restored, backups, "2000-01-01T00:00:00Z")).contains("no backup from before that time");
+            assertThat(restore(restored, backups, "latest")).contains("2 shards");
+            assertThat(restore(restored, backups, beforeSplit.toString()))
+                    .contains("Restored")
+                    .doesNotContain("2 shards");
+            restored.start("n1");
+            assertThat(new Queues(restored).count("there")).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void archiveThatCannotBeWrittenRaisesWarningAndCatchesUpLater() throws Exception {
+        var backups = Files.createDirectory(directory.resolve("backup"));
+        Instant sent;
+        try (var cluster = archiving(backups)) {
+            var queues = new Queues(cluster);
+            cluster.stop("n1");
+            var editor = new BrokerXmlEditor(cluster.home("n1").directory());
+            editor.replace("BackupPlugin\">", "$0<property key='min-free-bytes' value='1000000000000000'/>");
+            cluster.start("n1");
+
+            queues.create("orders");
+            queues.send("orders", List.of("kept"));
+            sent = moment();
+
+            await().atMost(ShardedCluster.PATIENCE)
+                    .until(() -> cluster.status()
+                            .warnings()
+                            .toString()
+                            .contains("the log archive cannot be written: the disk is too full"));
+            cluster.stop("n1");
+            editor.replace("1000000000000000", "0");
+            cluster.start("n1");
+            awaitArchived(cluster, moment());
+        }
+        try (var restored = new ShardedCluster(directory.resolve("new"), 1, 1)) {
+            assertThat(restore(restored, backups, sent.toString())).contains("Restored");
+            restored.start("n1");
+            assertThat(new Queues(restored).count("orders")).isEqualTo(1);
+        }
+    }
+
+    private ShardedCluster archiving(Path backups) throws IOException {
+        var cluster = new ShardedCluster(directory.resolve("old"), 1, 1);
+        var editor = new BrokerXmlEditor(cluster.home("n1").directory());
+        editor.replace("backup.directory:", "$0" + backups);
+        editor.replace("backup.archive.seconds:0", "backup.archive.seconds:3600");
+        cluster.start("n1");
+        awaitArchived(cluster, Instant.now());
+        return cluster;
+    }
+
+    /** Returns a time that separates the writes before the call from those after it, on the clock of every shard. */
+    private static Instant moment() {
+        var moment = Instant.now().plusMillis(100).truncatedTo(ChronoUnit.MILLIS);
+        await().until(() -> Instant.now().isAfter(moment.plusMillis(100)));
+        return moment;
+    }
+
+    /** An idle cluster is recorded once a second. */
+    private static void awaitArchived(ShardedCluster cluster, Instant time) {
+        await().atMost(ShardedCluster.PATIENCE).until(() -> {
+            var asked = Instant.now();
+            var lag = new NodeMetrics(cluster.metrics("n1").lines().toList()).sum("quorummq_archive_lag_seconds");
+            return asked.minusMillis((long) (lag * 1000)).isAfter(time.plusMillis(1500));
+        });
+    }
+
+    private static String restore(ShardedCluster cluster, Path backups, String time) {
+        return cluster.commandOn("n1", "restore", backups.toString(), "--until", time)
+                .output();
+    }
+}

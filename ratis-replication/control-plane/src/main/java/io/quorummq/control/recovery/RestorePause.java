@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.recovery;
+
+import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.Empty;
+import io.quorummq.control.protocol.Target;
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.CommandContext;
+import io.quorummq.control.shard.CommandHandler;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.thread.Futures;
+import io.quorummq.replication.archive.PointInTimeRestore;
+import io.quorummq.replication.leadership.LeaderFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Reports and ends the pause with which a cluster starts after a restore to a point in time. */
+public record RestorePause(Shards shards) implements NodeService {
+    /** Responds whether the shard was paused. */
+    private static final CommandType<Empty, Boolean> RESUME_SHARD = CommandType.writing(
+            "shard-resume", Target.SHARD_LEADER, Empty.class, Boolean.class, Duration.ofSeconds(30));
+
+    /** Returns whether the engine of a shard must keep all of its messages where they are. */
+    public static boolean appliesTo(LeaderFiles files) {
+        return files.find(PointInTimeRestore.PAUSED).isPresent();
+    }
+
+    @Override
+    public List<CommandHandler<?, ?>> commands() {
+        return List.of(
+                CommandHandler.of(AdminCommands.RESUME, (request, context) -> resumeAll()),
+                CommandHandler.of(RESUME_SHARD, (request, context) -> resume(context)));
+    }
+
+    /** Shard 0 comes last, so the warning stays until all shards have resumed. */
+    private CompletableFuture<Boolean> resumeAll() {
+        var others = shards.dataShards().stream()
+                .map(shard -> shard.commands().execute(Call.of(RESUME_SHARD)))
+                .toList();
+        return Futures.allOf(others)
+                .thenCompose(werePaused -> shards.execute(0, Call.of(RESUME_SHARD))
+                        .thenApply(wasPaused -> wasPaused || werePaused.contains(true)));
+    }
+
+    /** An engine reads the file when it starts, so the leader makes way for the next one. */
+    private static CompletableFuture<Boolean> resume(CommandContext context) throws IOException {
+        var file = context.files().find(PointInTimeRestore.PAUSED);
+        if (file.isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        file.get().delete();
+        return context.files()
+                .barrier()
+                .thenCompose(deleted -> context.shard().raft().resign())
+                .thenApply(resigned -> true);
+    }
+
+    @Override
+    public List<String> warnings() {
+        var isPaused = new ClusterFiles(() -> shards.metadata().state().store())
+                .version(PointInTimeRestore.PAUSED)
+                .isPresent();
+        return isPaused
+                ? List.of(
+                        "deliveries, pushes, bridges, expiry and retention are paused after a restore: resume them with 'quorummq cluster resume'")
+                : List.of();
+    }
+}

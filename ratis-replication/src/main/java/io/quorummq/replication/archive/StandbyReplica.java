@@ -1,0 +1,241 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.archive;
+
+import io.quorummq.core.file.FileTrees;
+import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Threads;
+import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.backup.BackupMetadata;
+import io.quorummq.replication.backup.WriteGuard;
+import io.quorummq.replication.store.Checkpoint;
+import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.LogPosition;
+import io.quorummq.replication.store.Store;
+import io.quorummq.replication.store.StoreSettings;
+import io.quorummq.replication.store.StoredBackup;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * A standby node's copy of all shards: an archive, and the stores to which it is applied. The stores only ever move
+ * from one consistent state to the next, so they can be promoted at any time. Not thread-safe. After a failure, the
+ * replica must be closed and opened again.
+ */
+public final class StandbyReplica implements Closeable {
+    /** The segments that are kept for the other standby nodes, which catch up from them before a promotion. */
+    private static final int SPARE_SEGMENTS = 16;
+
+    private static final long CATCH_UP_BYTES_MAX = 64 << 20;
+
+    private final Path directory;
+    private final ArchiveLog log;
+    private final List<Store> stores = new ArrayList<>();
+    private final ExecutorService checkpointer = Threads.single("standby-checkpoint");
+    private CompletableFuture<Void> checkpoints = CompletableFuture.completedFuture(null);
+    private ArchivePosition applied = ArchivePosition.EMPTY;
+    private long checkpointedSegment;
+
+    /** Opens the replica of a primary cluster in a directory, or creates it, and applies what its archive has. */
+    public StandbyReplica(Path directory, UUID primary, WriteGuard guard, LongSupplier nanoTicker) throws IOException {
+        this.directory = directory;
+        log = new ArchiveLog(directory, primary, ArchivePosition.EMPTY, guard, nanoTicker);
+        checkpointedSegment = log.segmentNumber();
+        try {
+            replay();
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Returns the directory of a shard's store in a replica's directory. */
+    public static Path storeDirectory(Path directory, int shard) {
+        return directory.resolve("shard-" + shard);
+    }
+
+    public ArchiveLog log() {
+        return log;
+    }
+
+    /** Returns the position of the stores, which is not consistent until all shards have been copied once. */
+    public ArchivePosition applied() {
+        return applied;
+    }
+
+    /** Returns the stores, in the order of their shards. */
+    public List<Store> stores() {
+        return List.copyOf(stores);
+    }
+
+    /** Brings the stores up to the log if that is consistent, given the last batch that it has received. */
+    public void apply(LogBatch last) throws IOException {
+        var position = log.position();
+        if (position.isConsistent() && isNext(last)) {
+            last.entries().forEach(entry -> entry.entry().applyTo(stores.get(entry.shard())));
+            applied = position;
+        } else if (position.isConsistent()) {
+            replay();
+        }
+        if (checkpoints.isDone() && log.segmentNumber() > checkpointedSegment) {
+            awaitCheckpoints();
+            log.deleteCoveredBy(checkpointedIndexes(), SPARE_SEGMENTS);
+            beginCheckpoints();
+        }
+    }
+
+    private boolean isNext(LogBatch batch) {
+        try {
+            return applied.isConsistent()
+                    && batch.advance(applied).indexes().equals(log.position().indexes());
+        } catch (IllegalArgumentException gap) {
+            return false;
+        }
+    }
+
+    /** Opens the stores at their checkpoints, and applies the archive up to its last consistent state. */
+    private void replay() throws IOException {
+        closeStores();
+        var plan = ArchiveReplay.plan(directory, log.cluster(), checkpointedIndexes(), Long.MAX_VALUE);
+        var isBroken = plan.map(
+                        found -> found.end().untilMillis() < log.position().untilMillis())
+                .orElse(log.position().untilMillis() > 0);
+        if (isBroken) {
+            throw new IOException("a segment or the files of a shard are missing from " + directory);
+        }
+        if (plan.isEmpty()) {
+            return;
+        }
+        var replay = plan.get();
+        for (var base : replay.bases().values()) {
+            install(base);
+        }
+        for (var index : replay.end().indexes()) {
+            var store = Store.open(new LocalDisk(storeDirectory(directory, stores.size())), StoreSettings.DEFAULT);
+            stores.add(store);
+            store.recover(index);
+        }
+        replay.forEachEntry(indexes(), Long.MAX_VALUE, entry -> entry.entry().applyTo(stores.get(entry.shard())));
+        applied = replay.end();
+    }
+
+    private void install(ShardBase base) throws IOException {
+        var store = storeDirectory(directory, base.shard());
+        var replaced = directory.resolve("replaced");
+        FileTrees.delete(replaced);
+        if (Files.exists(store)) {
+            Files.move(store, replaced);
+        }
+        Files.move(base.directoryIn(directory), store);
+        SyncedFiles.syncDirectory(directory);
+        FileTrees.delete(replaced);
+    }
+
+    private List<Long> indexes() {
+        return stores.stream().map(store -> store.applied().index()).toList();
+    }
+
+    private List<Long> checkpointedIndexes() {
+        return IntStream.range(0, ReplicationSettings.SHARDS_MAX)
+                .mapToObj(shard -> shard < stores.size()
+                        ? stores.get(shard).checkpointed()
+                        : StoredBackup.summaryOf(LocalDisk.forReading(storeDirectory(directory, shard)))
+                                .position())
+                .map(LogPosition::index)
+                .toList();
+    }
+
+    private void beginCheckpoints() {
+        var begun = stores.stream()
+                .filter(store -> !store.applied().equals(store.checkpointed()))
+                .map(Store::checkpoint)
+                .toList();
+        checkpoints = CompletableFuture.runAsync(() -> begun.forEach(Checkpoint::finish), checkpointer);
+        checkpointedSegment = log.segmentNumber();
+    }
+
+    private void awaitCheckpoints() throws IOException {
+        try {
+            checkpoints.join();
+        } catch (CompletionException e) {
+            checkpoints = CompletableFuture.completedFuture(null);
+            throw new IOException("a checkpoint in " + directory + " failed: " + FutureFailure.cause(e), e);
+        }
+    }
+
+    /** Forgets what the log has received since its last consistent state. No follower may be running. */
+    public void dropUnapplied() throws IOException {
+        if (applied.isConsistent() && !log.position().isConsistent()) {
+            awaitCheckpoints();
+            log.truncateAfter(ArchiveReplay.plan(directory, log.cluster(), checkpointedIndexes(), Long.MAX_VALUE)
+                    .orElseThrow());
+        }
+    }
+
+    /**
+     * Returns the applied entries that another standby node lacks. The union of two consistent states is consistent.
+     *
+     * @throws IOException if that node is too far behind
+     */
+    public LogBatch entriesAfter(List<Long> other) throws IOException {
+        var behind = "it is too far behind to catch up";
+        var replay = ArchiveReplay.plan(directory, log.cluster(), other, Long.MAX_VALUE)
+                .filter(found ->
+                        found.bases().isEmpty() && found.end().indexes().equals(applied.indexes()))
+                .orElseThrow(() -> new IOException(behind));
+        var entries = new ArrayList<ShippedEntry>();
+        var bytes = new AtomicLong();
+        replay.forEachEntry(other, Long.MAX_VALUE, entry -> {
+            if (bytes.addAndGet(entry.encodedBytes()) <= CATCH_UP_BYTES_MAX) {
+                entries.add(entry);
+            }
+        });
+        if (bytes.get() > CATCH_UP_BYTES_MAX) {
+            throw new IOException(behind);
+        }
+        return new LogBatch(entries, applied.untilMillis(), true, 0, Set.of());
+    }
+
+    /** Returns a hash that is equal on two nodes if their stores have the same files. */
+    public String hash() {
+        return BackupMetadata.hashOf(
+                stores.stream().map(store -> store.tableHash().get()).toList());
+    }
+
+    /** Makes the stores durable without the archive. */
+    public void checkpoint() throws IOException {
+        awaitCheckpoints();
+        beginCheckpoints();
+        awaitCheckpoints();
+    }
+
+    private void closeStores() throws IOException {
+        try {
+            awaitCheckpoints();
+        } finally {
+            stores.forEach(Store::close);
+            stores.clear();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (log) {
+            closeStores();
+        } finally {
+            checkpointer.shutdown();
+        }
+    }
+}

@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorummq.replication.backup.WriteGuard;
+import io.quorummq.replication.consensus.CommittedEntry;
+import io.quorummq.replication.store.Entry;
+import io.quorummq.replication.store.FileId;
+import io.quorummq.replication.store.FileName;
+import io.quorummq.replication.store.FileOperation;
+import io.quorummq.replication.store.Generation;
+import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.LogPosition;
+import io.quorummq.replication.store.Store;
+import io.quorummq.replication.store.StoreSettings;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the archive with two shards whose logs are written by hand. Each entry appends one letter to a file. */
+final class ArchiveTest {
+    private static final UUID CLUSTER = UUID.randomUUID();
+    private static final FileName LETTERS = new FileName("letters");
+
+    @TempDir
+    Path directory;
+
+    private long nanos;
+
+    @Test
+    void mergePutsEntryAfterItsDependencyAndHoldsItBackWithoutIt() {
+        var first =
+                tail(500, entry(0, 2, 100, Map.of(1, 2L)), entry(0, 3, 300, Map.of(1, 3L)), entry(0, 4, 400, Map.of()));
+        var second = tail(500, entry(1, 2, 200, Map.of()));
+
+        var merged = LogBatch.merge(List.of(first, second), List.of(1L, 1L));
+
+        assertThat(merged.entries())
+                .map(entry -> entry.shard() + "/" + entry.index())
+                .containsExactly("1/2", "0/2");
+        assertThat(merged.untilMillis()).isEqualTo(300);
+        assertThat(merged.bytesBehind()).isPositive();
+        assertThat(LogBatch.merge(List.of(first, LogBatch.UNAVAILABLE), List.of(1L, 1L))
+                        .entries())
+                .isEmpty();
+    }
+
+    @Test
+    void restoreLeavesOutEntryWhoseDependencyIsLaterByItsClock() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(tail(
+                    900,
+                    entry(0, 2, 100, Map.of()),
+                    entry(1, 2, 300, Map.of()),
+                    entry(0, 3, 200, Map.of(1, 2L)),
+                    entry(0, 4, 210, Map.of())));
+        }
+
+        assertThat(restore(250)).containsExactly("c", "");
+        assertThat(restore(300)).containsExactly("cde", "c");
+    }
+
+    @Test
+    void timeDuringCopyOfShardIsRejectedAndLaterTimeUsesTheCopy() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(tail(100, entry(0, 2, 90, Map.of())));
+            log.append(LogBatch.missing(1));
+            log.append(base(log, 1, 50, 400));
+            log.append(tail(500, entry(0, 3, 450, Map.of(1, 50L))));
+        }
+
+        assertThat(restore(100)).containsExactly("c", "");
+        assertThatThrownBy(() -> restore(300))
+                .hasMessageContaining(
+                        "no consistent state between 1970-01-01T00:00:00.100Z and 1970-01-01T00:00:00.450Z");
+        assertThat(restore(450)).containsExactly("cd", "");
+        assertThatThrownBy(() -> restore(501)).hasMessageContaining("ends at");
+    }
+
+    @Test
+    void closedSegmentNeverChangesAndItsLossOrCorruptionIsFound() throws IOException {
+        var second = directory.resolve("archive/000000000002.log");
+        byte[] closed = {};
+        for (var index = 2; index < 6; index++) {
+            try (var log = index == 2 ? consistentLog("archive") : open("archive")) {
+                nanos += Duration.ofMinutes(1).toNanos();
+                log.append(tail(100L * index, entry(0, index, 100L * index, Map.of())));
+            }
+            closed = index == 3 ? Files.readAllBytes(second) : closed;
+        }
+        assertThat(second).hasBinaryContent(closed);
+        assertThat(restore(500)).containsExactly("cdef", "");
+
+        Files.write(second, Arrays.copyOf(closed, closed.length - 1));
+        assertThatThrownBy(() -> restore(500)).hasMessageContaining("000000000002.log is corrupt");
+        Files.delete(second);
+        assertThatThrownBy(() -> restore(500)).hasMessageContaining("ends at 1970-01-01T00:00:00.200Z");
+    }
+
+    @Test
+    void retentionDeletesOnlyWhatTheStateCovers() throws IOException {
+        try (var log = consistentLog("archive")) {
+            for (var index = 2; index < 6; index++) {
+                nanos += Duration.ofMinutes(1).toNanos();
+                log.append(tail(100L * index, entry(0, index, 100L * index, Map.of())));
+            }
+
+            log.deleteCoveredBy(List.of(3L, 1L), 0);
+
+            assertThat(log.directory().toFile().list())
+                    .containsExactlyInAnyOrder("000000000003.log", "000000000004.log", "000000000005.open");
+        }
+    }
+
+    @Test
+    void standbyRecoversFromCrashAtEveryByteOfItsLastRecord() throws IOException {
+        var segment = directory.resolve("standby/000000000001.open");
+        consistentLog("standby").close();
+        int intact;
+        try (var replica = standby("standby")) {
+            receive(replica, tail(100, entry(0, 2, 100, Map.of())));
+            intact = (int) Files.size(segment);
+            replica.log().append(tail(200, entry(0, 3, 200, Map.of())));
+        }
+        var whole = Files.readAllBytes(segment);
+
+        for (var length = intact; length <= whole.length; length++) {
+            Files.write(segment, Arrays.copyOf(whole, length));
+            try (var replica = standby("standby")) {
+                assertThat(letters(replica.stores().get(0))).isEqualTo(length == whole.length ? "cd" : "c");
+            }
+        }
+    }
+
+    @Test
+    void standbyStaysAtItsLastConsistentStateAndTwoOfThemReachTheirUnion() throws IOException {
+        consistentLog("one").close();
+        consistentLog("other").close();
+        try (var one = standby("one");
+                var other = standby("other")) {
+            receive(one, tail(100, entry(0, 2, 100, Map.of())));
+            receive(other, tail(100, entry(1, 2, 100, Map.of())));
+            receive(one, new LogBatch(List.of(entry(0, 3, 200, Map.of(1, 9L))), 0, false, 0, Set.of(1)));
+            assertThat(one.applied().indexes()).containsExactly(2L, 1L);
+
+            one.dropUnapplied();
+            receive(one, other.entriesAfter(one.applied().indexes()));
+            receive(other, one.entriesAfter(other.applied().indexes()));
+
+            assertThat(one.hash()).isEqualTo(other.hash());
+        }
+        try (var reopened = standby("one")) {
+            assertThat(reopened.stores()).map(ArchiveTest::letters).containsExactly("c", "c");
+        }
+    }
+
+    private static void receive(StandbyReplica replica, LogBatch batch) throws IOException {
+        replica.log().append(batch);
+        replica.apply(batch);
+    }
+
+    private StandbyReplica standby(String name) throws IOException {
+        return new StandbyReplica(directory.resolve(name), CLUSTER, WriteGuard.NONE, () -> nanos);
+    }
+
+    private ArchiveLog open(String name) throws IOException {
+        return new ArchiveLog(directory.resolve(name), CLUSTER, ArchivePosition.EMPTY, WriteGuard.NONE, () -> nanos);
+    }
+
+    /** Creates an archive that has both shards up to their first entries. */
+    private ArchiveLog consistentLog(String name) throws IOException {
+        var log = open(name);
+        log.append(base(log, 0, 1, 10));
+        log.append(base(log, 1, 1, 10));
+        log.append(tail(20));
+        return log;
+    }
+
+    private static ShardBase base(ArchiveLog log, int shard, long index, long millis) throws IOException {
+        var base = new ShardBase(shard, index, millis);
+        try (var store = Store.open(new LocalDisk(base.directoryIn(log.directory())), StoreSettings.DEFAULT)) {
+            store.recover(-1);
+            store.apply(
+                    new LogPosition(1, index),
+                    new Entry(1, 1, millis, List.of(new FileOperation.Create(FileId.FIRST, LETTERS))));
+            store.checkpoint().finish();
+        }
+        return base;
+    }
+
+    /** Returns the entry with the given index, which is 2 for the letter c. */
+    private static ShippedEntry entry(int shard, long index, long millis, Map<Integer, Long> dependencies) {
+        var write =
+                new FileOperation.Write(FileId.FIRST, index - 2, ByteBuffer.wrap(new byte[] {(byte) ('a' + index)}));
+        var entry = new CommittedEntry(new LogPosition(1, index), new Entry(1, index, millis, List.of(write)).encode());
+        return new ShippedEntry(shard, entry, millis, dependencies);
+    }
+
+    private static LogBatch tail(long untilMillis, ShippedEntry... entries) {
+        return new LogBatch(List.of(entries), untilMillis, true, 0, Set.of());
+    }
+
+    /** Returns the letters of each shard at the given time. */
+    private List<String> restore(long millis) throws IOException {
+        var target = Files.createTempDirectory(directory, "restored");
+        new PointInTimeRestore(directory.resolve("archive"), CLUSTER, null, Instant.ofEpochMilli(millis))
+                .into(shard -> target.resolve("shard-" + shard));
+        var letters = new ArrayList<String>();
+        for (var shard = 0; shard < 2; shard++) {
+            try (var store = Store.open(new LocalDisk(target.resolve("shard-" + shard)), StoreSettings.DEFAULT)) {
+                store.recover(-1);
+                assertThat(store.applied()).isEqualTo(Generation.FIRST.next().start());
+                letters.add(letters(store));
+            }
+        }
+        return letters;
+    }
+
+    private static String letters(Store store) {
+        var bytes = ByteBuffer.allocate((int) store.table().length(FileId.FIRST));
+        store.read(FileId.FIRST, 0, bytes);
+        return UTF_8.decode(bytes.flip()).toString();
+    }
+}

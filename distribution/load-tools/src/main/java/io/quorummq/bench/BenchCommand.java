@@ -151,6 +151,19 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     @Command(
+            name = "standby",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure the lag of a standby site, and what it costs the primary. Starts two sites of three nodes on this machine with a delay between them, and runs a steady load with and without the standby in turns. Needs root."
+            })
+    int standby(@Mixin StandbyOptions options) throws Exception {
+        var settings = settingsOf("standby", options::settings);
+        printReport(new StandbyBenchmark(settings, clock, this::progress).run(), options.isJson());
+        return 0;
+    }
+
+    @Command(
             name = "queues",
             mixinStandardHelpOptions = true,
             sortOptions = false,

@@ -79,12 +79,17 @@ final class LocalClusterOptions {
         /** Starts a cluster whose leaders stay where they are put, and returns when it is healthy. */
         LocalCluster start(int nodes, int shards, Map<String, String> properties, ClusterSetup setup)
                 throws IOException, InterruptedException {
-            var settings = ClusterSettings.plain(
+            return start(settings().withNodes(nodes).withShards(shards).withProperties(properties), setup);
+        }
+
+        /** Returns the settings of three nodes in a new directory. */
+        ClusterSettings settings() throws IOException {
+            return ClusterSettings.plain(
                             InstallationDirectory.ofThisProcess(), Files.createTempDirectory(parent, "quorummq-bench-"))
-                    .withNodes(nodes)
-                    .withShards(shards)
-                    .withJavaOptions("-Xmx" + heap)
-                    .withProperties(properties);
+                    .withJavaOptions("-Xmx" + heap);
+        }
+
+        LocalCluster start(ClusterSettings settings, ClusterSetup setup) throws IOException, InterruptedException {
             var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
             try {
                 cluster.disableLeaderBalancing();

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture;
 
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultCatalog;
 import io.quorummq.torture.load.LoadDestinationKind;
+import io.quorummq.torture.standby.StandbyFault;
+import io.quorummq.torture.standby.StandbyTorture;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -22,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,6 +104,12 @@ public final class TortureCommand implements Callable<Integer> {
             description =
                     "Add a tenant that runs the whole workload across the last shard and an additional one. all then splits its names instead of whole tenants, and --shards is 2 by default with more than three nodes")
     private boolean spread;
+
+    @Option(
+            names = "--standby",
+            description =
+                    "Run two sites of three nodes with a spread tenant, and inject the faults of a standby site instead of the others. Needs root. --shards is 2 by default, and splits add up to two more")
+    private boolean standby;
 
     @Option(names = "--list", description = "List the faults and any prerequisites that this machine lacks, then exit")
     private boolean isList;
@@ -195,10 +206,17 @@ public final class TortureCommand implements Callable<Integer> {
             list(out);
             return 0;
         }
+        if (standby) {
+            return new StandbyTorture(standbySettings(), out, clock, random).run() ? 0 : FAILED;
+        }
         return new TortureRun(settings(out), out, nanoTime, clock, random).run() ? 0 : FAILED;
     }
 
     private void list(PrintWriter out) {
+        if (standby) {
+            Stream.of(StandbyFault.values()).forEach(fault -> out.printf("%-34s %s%n", fault, fault.description()));
+            return;
+        }
         for (var fault : known(true)) {
             var missing = missing(fault);
             out.printf("%-34s %s%n", fault.name(), fault.description());
@@ -208,18 +226,60 @@ public final class TortureCommand implements Callable<Integer> {
         }
     }
 
-    TortureSettings settings(PrintWriter out) throws IOException {
+    private StandbyTorture.Settings standbySettings() throws IOException {
+        requireCommonOptions();
+        int shardCount = Objects.requireNonNullElse(shards, 2);
+        require("--shards", shardCount, 1, StandbyTorture.SHARDS_MAX);
+        if (nodes != NODES_MIN || spread || pairs) {
+            throw invalidOption("--standby", "not with --nodes, --spread or --pairs");
+        }
+        var known = List.of(StandbyFault.values());
+        var faults = names.equals(List.of(ALL))
+                ? known
+                : names.stream()
+                        .map(name -> known.stream()
+                                .filter(fault -> fault.toString().equals(name))
+                                .findAny()
+                                .orElseThrow(() ->
+                                        invalidOption("--faults=" + name, "all, or with --standby some of " + known)))
+                        .toList();
+        var cluster = ClusterSettings.plain(InstallationDirectory.ofThisProcess(), clusterDirectory())
+                .withJavaOptions(
+                        "-Xmx" + Objects.requireNonNullElse(heap, (shardCount + 2) * HEAP_MEGABYTES_PER_SHARD + "m")
+                                + (usesOptimizingCompiler ? "" : TortureRun.SHORT_LIVED))
+                .withProperties(Map.of(
+                        "quorummq.raft.election.timeout.millis",
+                        Integer.toString(electionTimeout),
+                        "quorummq.raft.checkpoint.interval.seconds",
+                        TortureRun.CHECKPOINT_SECONDS));
+        return new StandbyTorture.Settings(
+                cluster,
+                shardCount,
+                seed == null ? random.nextLong(Integer.MAX_VALUE) : seed,
+                faults,
+                minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
+                rounds,
+                rate,
+                Duration.ofSeconds(longest));
+    }
+
+    private void requireCommonOptions() {
         require("--minutes", minutes == null ? 1 : minutes, 1, 7 * 24 * 60);
         require("--rounds", rounds, 1, 100_000);
         require("--longest", longest, 1, 3600);
         require("--rate", rate, 1, RATE_MAX);
         require("--message-size", messageSize, BODY_MIN, BODY_MAX);
         require("--election-timeout", electionTimeout, 100, 60_000);
-        require("--nodes", nodes, NODES_MIN, LocalCluster.NODES_MAX);
-        require("--shards", shardCount(), 1, ReplicationSettings.SHARDS_MAX - spreadShards());
+
         if (heap != null && !heap.matches("[1-9][0-9]{0,6}[mg]")) {
             throw invalidOption("--heap=" + heap, "a number followed by m or g");
         }
+    }
+
+    TortureSettings settings(PrintWriter out) throws IOException {
+        requireCommonOptions();
+        require("--nodes", nodes, NODES_MIN, LocalCluster.NODES_MAX);
+        require("--shards", shardCount(), 1, ReplicationSettings.SHARDS_MAX - spreadShards());
         var faults = faults(out);
         return new TortureSettings(
                 clusterDirectory(),

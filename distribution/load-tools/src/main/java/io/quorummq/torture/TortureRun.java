@@ -41,13 +41,13 @@ public final class TortureRun {
      * A short checkpoint interval, because each checkpoint reclaims disk space and purges the Raft log, which forces a
      * lagging follower into a snapshot transfer.
      */
-    private static final String CHECKPOINT_SECONDS = "5";
+    static final String CHECKPOINT_SECONDS = "5";
 
     /**
      * Disables the optimizing JIT compiler, which short-lived nodes gain little from and which would use most of the
      * machine's CPU.
      */
-    private static final String SHORT_LIVED = " -XX:TieredStopAtLevel=1";
+    static final String SHORT_LIVED = " -XX:TieredStopAtLevel=1";
 
     /** Without the optimizing compiler, one warm-up is enough to load and compile the code that a failover needs. */
     private static final int REHEARSALS = 1;

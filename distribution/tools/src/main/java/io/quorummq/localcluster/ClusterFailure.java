@@ -5,7 +5,7 @@ package io.quorummq.localcluster;
 public final class ClusterFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    ClusterFailure(String message) {
+    public ClusterFailure(String message) {
         super(message);
     }
 }

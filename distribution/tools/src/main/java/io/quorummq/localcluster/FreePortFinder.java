@@ -49,7 +49,8 @@ public final class FreePortFinder {
     private static IntStream usual() {
         return IntStream.concat(
                 Arrays.stream(Port.values()).mapToInt(Port::defaultNumber),
-                IntStream.range(1, ReplicationSettings.SHARDS_MAX)
+                // The standby port follows those of the shards.
+                IntStream.rangeClosed(1, ReplicationSettings.SHARDS_MAX)
                         .map(shard -> ReplicationSettings.shardPort(Port.RAFT.defaultNumber(), shard)));
     }
 

@@ -140,8 +140,13 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private LocalNode setUpNextNode() throws IOException {
+        var node = setUp(InstanceDirectory.at(instances().resolve(label(created.size()))));
+        nodes.add(node);
+        return node;
+    }
+
+    private LocalNode setUp(InstanceDirectory home) throws IOException {
         var n = created.size();
-        var home = InstanceDirectory.at(instances().resolve(label(n)));
         enableOpenWire(home.brokerXml());
         var beside = Files.createDirectory(settings.directory().resolve(label(n)));
         NodeDisk disk = null;
@@ -155,7 +160,6 @@ public final class LocalCluster implements AutoCloseable {
         var layers = new NodeFaultLayers(slot.network(), disk, sync, clock);
         var node = new LocalNode(home, slot.host(), slot.portOffset(), layers, commands);
         created.add(node);
-        nodes.add(node);
         return node;
     }
 
@@ -213,7 +217,24 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Kills a node and never starts it again. It keeps its vote in shard 0, so the cluster is not healthy until {@link
+     * Makes the spare nodes a standby site of the running cluster, without starting them. They get the configuration of
+     * n1, and do not count among the {@link #nodes}. The cluster must have a network.
+     */
+    public synchronized List<LocalNode> createStandby() throws IOException, InterruptedException {
+        var directory = settings.directory().resolve("standby");
+        var spare = IntStream.range(created.size(), slots.size()).boxed().toList();
+        var words = new ArrayList<>(List.of("standby", "create", directory.toString()));
+        spare.forEach(n -> words.add("--node=" + label(n) + "=" + slots.get(n).host()));
+        created.get(0).commandOutput(words.toArray(String[]::new));
+        var standby = new ArrayList<LocalNode>();
+        for (var n : spare) {
+            standby.add(setUp(InstanceDirectory.at(directory.resolve(label(n)))));
+        }
+        made.push(commands);
+        return standby;
+    }
+
+    /** Kills a node and never starts it again. It keeps its vote in shard 0, so the cluster is not healthy until {@link
      * #removeNode} has been called.
      */
     public void killForGood(LocalNode node) {

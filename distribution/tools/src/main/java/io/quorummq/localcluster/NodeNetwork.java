@@ -2,6 +2,7 @@
 package io.quorummq.localcluster;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -123,6 +124,24 @@ public final class NodeNetwork {
                 probability,
                 "-j",
                 "DROP");
+    }
+
+    /** Makes this node's connections to a port of another node go to a port of the host instead. */
+    void redirect(NodeNetwork other, int port, InetSocketAddress proxy) throws IOException {
+        iptables(
+                "nat",
+                "-A",
+                "OUTPUT",
+                "-p",
+                "tcp",
+                "-d",
+                other.address,
+                "--dport",
+                Integer.toString(port),
+                "-j",
+                "DNAT",
+                "--to-destination",
+                proxy.getHostString() + ":" + proxy.getPort());
     }
 
     /** Ends the random packet loss. Partitions remain in effect. */

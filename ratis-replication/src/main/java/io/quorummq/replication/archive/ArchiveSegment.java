@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
@@ -102,7 +103,7 @@ record ArchiveSegment(Path directory, long number, UUID cluster) {
             start.set(record.advance(ArchivePosition.EMPTY));
             return false;
         });
-        return start.get();
+        return Objects.requireNonNull(start.get());
     }
 
     /**

@@ -8,6 +8,7 @@ import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.TlsFiles;
+import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -29,8 +30,11 @@ public final class PeerConnector implements ClusterConnector {
             var calls = GrpcPeerClient.forCommandLine(
                     cluster.clusterId(), TlsFiles.in(home.tls()).orElse(null));
             var user = System.getProperty("user.name") + " (command line of " + cluster.self() + ")";
-            return new PeerSession(
-                    new ClusterClient(cluster, localEndpoint(home, cluster), calls).withUser(user), cluster, calls);
+            var client = new ClusterClient(cluster, localEndpoint(home, cluster), calls).withUser(user);
+            if (home.isStandby()) {
+                client.adviseIfUnreachable(home.standbyAdvice());
+            }
+            return new PeerSession(client, cluster, calls);
         } catch (IOException e) {
             throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
         }

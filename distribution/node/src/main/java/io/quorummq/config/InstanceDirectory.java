@@ -2,6 +2,7 @@
 package io.quorummq.config;
 
 import io.quorummq.control.configuration.ConfigurationFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The layout of a node's instance directory. This class only resolves paths and never creates files. */
@@ -49,6 +50,22 @@ public record InstanceDirectory(Path directory) {
     /** Returns the directory with the messages and all other durable state. */
     public Path data() {
         return directory.resolve("data");
+    }
+
+    /** Returns the directory with a standby node's copy of the shards. */
+    public Path standbyReplica() {
+        return data().resolve("standby/replica");
+    }
+
+    /** Returns whether the instance has run as a node of a standby site, and has not been promoted since. */
+    public boolean isStandby() {
+        return Files.isDirectory(standbyReplica());
+    }
+
+    /** Returns a sentence for the error of a command that a standby node does not serve. */
+    public String standbyAdvice() {
+        return directory
+                + " is a node of a standby site: use 'quorummq standby status' or 'quorummq standby promote', or name a node of the primary with --home";
     }
 
     /** Returns the directory with the log files. */

@@ -22,7 +22,7 @@ public final class NodeSupervisor implements AutoCloseable {
      * @param nodes creates the node if the instance is not a standby
      */
     public NodeSupervisor(InstanceDirectory home, Supplier<Node> nodes) {
-        standby = RoleChange.settle(home) ? new StandbyNode(home) : null;
+        standby = RoleChange.settle(home) ? new StandbyNode(home, () -> new InstanceValidator(home).errors()) : null;
         node = standby == null ? nodes.get() : null;
     }
 

@@ -67,6 +67,7 @@ public final class ClusterCommand implements Runnable {
     /** The status must not wait long for information that it can do without. */
     private static final Duration OPTIONAL_ANSWER_MAX = Duration.ofSeconds(3);
 
+    private static final Duration RESUME_MAX = Duration.ofMinutes(5);
     private static final int REPLICAS_MIN = 3;
     private static final int PORT_USUAL = NodeAddress.USUAL_PORT;
 
@@ -427,13 +428,27 @@ public final class ClusterCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description =
                     "Resume deliveries, pushes, bridges, expiry and retention after 'restore --until'. Clients reconnect once.")
-    void resume(@Mixin HomeOption home) {
+    int resume(@Mixin HomeOption home) throws InterruptedException {
         try (var session = connector.open(home.home())) {
-            out().println(
-                            session.client().call(Call.of(AdminCommands.RESUME))
-                                    ? "Resumed the cluster"
-                                    : "The cluster is not paused");
+            if (!session.client().call(Call.of(AdminCommands.RESUME))) {
+                out().println("The cluster is not paused");
+                return 0;
+            }
+            out().println("Resumed the cluster");
+            return poller.until(
+                            RESUME_MAX,
+                            Duration.ofMillis(200),
+                            () -> isServing(session.client().call(AdminCommands.status(false))))
+                    ? 0
+                    : fail("a shard does not serve clients yet; see 'quorummq cluster status'");
         }
+    }
+
+    private static boolean isServing(ClusterStatus status) {
+        return status.shards().stream()
+                .allMatch(shard -> shard.replicas().stream()
+                        .anyMatch(replica -> replica.role().equals(ClusterStatus.ReplicaStatus.LEADER)
+                                && !replica.state().contains(ClusterStatus.ReplicaStatus.OPENING)));
     }
 
     @Command(

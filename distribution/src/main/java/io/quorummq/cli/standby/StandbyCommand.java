@@ -158,8 +158,18 @@ public final class StandbyCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description =
                     "Make the primary cluster of --home forget its standby site and close its standby ports. The standby keeps its files.")
-    void remove(@Mixin HomeOption home) {
-        try (var session = connector.open(home.home())) {
+    void remove(
+            @Mixin HomeOption home,
+            @Option(
+                            names = "--force",
+                            description = "Go on although the primary that this site has replaced may come back")
+                    boolean isForced) {
+        try (var session = connector.open(home.home());
+                var control = control(home)) {
+            if (!isForced && !home.home().isStandby() && control.mayHaveRival()) {
+                throw new IllegalStateException(
+                        "this site was promoted by force, and a node of the old primary has not been seen as a standby. Without the pairing, that site would serve clients again when it is started. Make sure that it stays down, and add --force");
+            }
             out().println(
                             session.client().call(Call.of(PrimarySite.UNPAIR))
                                     ? "Removed the standby site; stop its nodes"

@@ -103,7 +103,16 @@ final class PointInTimeRestoreTest {
                     .contains("Restored")
                     .doesNotContain("2 shards");
             restored.start("n1");
-            assertThat(new Queues(restored).count("there")).isEqualTo(1);
+            var queues = new Queues(restored);
+            assertThat(queues.count("there")).isEqualTo(1);
+
+            SpreadTenant.splitOff(restored, "default", "there");
+            assertThat(queues.count("there")).isEqualTo(1);
+            try (var client = queues.client()) {
+                assertThat(Queues.receive(client, "there")).isEmpty();
+                restored.command("cluster", "resume");
+                assertThat(Queues.receive(client, "there")).hasSize(1);
+            }
         }
     }
 

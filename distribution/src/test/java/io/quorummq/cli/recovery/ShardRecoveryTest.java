@@ -112,6 +112,26 @@ final class ShardRecoveryTest {
             await().atMost(ShardedCluster.PATIENCE).ignoreExceptions().untilAsserted(() -> queues.create("there"));
             queues.forward("there", List.of("anew"));
             assertThat(queues.drain("there", 1)).containsExactly("anew");
+
+            loseShard(cluster);
+            cluster.stop("n1", "n2", "n3");
+            var rescue = cluster.commandOn(
+                    "n1",
+                    "backup",
+                    directory.resolve("rescue").toString(),
+                    "--offline",
+                    "--missing-from",
+                    backup,
+                    "--yes");
+            assertThat(rescue.exitCode()).as(rescue.output()).isZero();
+        }
+        // The substitute is older than both recoveries.
+        try (var restored = new ShardedCluster(directory.resolve("restored"), 1, 1)) {
+            restored.commandOn("n1", "restore", directory.resolve("rescue").toString());
+            restored.start("n1");
+            var queues = new Queues(restored);
+            queues.forward("there", List.of("restored"));
+            assertThat(queues.drain("there", 2)).containsExactly("backed up", "restored");
         }
     }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cli.Runbook;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.localcluster.BrokerXmlEditor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,11 @@ final class StandbyTest {
             }
             promoted.forward("there", List.of("on the other site"));
             assertThat(standby.command("standby", "switchover")).doesNotContain("Sealed");
+            assertThat(standby.cluster()
+                            .commandOn("n1", "standby", "promote", "--force")
+                            .output())
+                    .contains("this site is the primary")
+                    .doesNotContain("lost");
             primary.awaitSuccess("standby", "status");
             assertThat(primary.cluster().home("n1").data().resolve("diverged-1"))
                     .doesNotExist();
@@ -122,6 +128,9 @@ final class StandbyTest {
             assertThat(Long.parseLong(promoted.send("orders", List.of("new")).get(0)))
                     .isGreaterThan(Long.parseLong(lostId) + (1L << 45));
 
+            assertThat(standby.cluster().commandOn("n1", "standby", "remove").output())
+                    .contains("stays down", "--force");
+
             primary.start("n1");
             primary.awaitSuccess("standby", "status");
             runbook.run("disaster-recovery.md", "The primary site is lost", 1);
@@ -162,6 +171,21 @@ final class StandbyTest {
             Files.write(segment, intact);
             standby.start("n1");
             standby.awaitSuccess("standby", "status");
+            assertThat(standby.cluster().commandOn("n1", "cluster", "status").output())
+                    .contains("is a node of a standby site");
+            new BrokerXmlEditor(standby.cluster().home("n1").directory())
+                    .replace("</broker-plugins>", "<broker-plugin class-name='com.example.Missing'/>$0");
+            assertThat(standby.cluster()
+                            .commandOn("n1", "standby", "switchover")
+                            .output())
+                    .contains("could not start as a primary", "com.example.Missing")
+                    .doesNotContain("Sealed");
+            standby.awaitOutput("could not start as a primary", "standby", "status");
+            new BrokerXmlEditor(standby.cluster().home("n1").directory())
+                    .replace("<broker-plugin class-name='com.example.Missing'/>", "");
+            standby.stop("n1");
+            standby.start("n1");
+
             assertThat(primary.command("standby", "remove")).contains("Removed");
             primary.awaitOutput("has no standby site", "standby", "status");
             primary.createStandby(directory.resolve("c"), 1).close();

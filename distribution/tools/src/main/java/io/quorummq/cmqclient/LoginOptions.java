@@ -78,6 +78,9 @@ public final class LoginOptions {
         if (!Files.exists(chosen.brokerXml())) {
             return "specify the node with --endpoint, or its instance directory with --home";
         }
+        if (chosen.isStandby()) {
+            return chosen.standbyAdvice();
+        }
         return "no node is running in " + chosen.directory() + "; to start it: "
                 + (Files.exists(chosen.launcher())
                         ? ShellQuoter.of(chosen.launcher()) + " run"

@@ -2,6 +2,8 @@
 package io.quorummq.replication.backup;
 
 import io.quorummq.replication.store.Disk;
+import io.quorummq.replication.store.FileName;
+import io.quorummq.replication.store.Generation;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.Store;
@@ -10,6 +12,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -33,17 +37,30 @@ public final class Restore {
      *     contains files; no partial copy is left behind
      */
     public static BackupMetadata into(IntFunction<Path> filesOfShard, Path backup) throws IOException {
+        return into(filesOfShard, backup, Generation.FIRST);
+    }
+
+    /** Returns the text of a small file of shard 0 in a backup, if there is one with that name. */
+    public static Optional<String> textIn(Path backup, FileName name) throws IOException {
+        var source = new BackupFiles(backup);
+        var text = new ArrayList<String>();
+        source.readShard(source.readComplete(), 0, stored -> stored.text(name).ifPresent(text::add));
+        return text.stream().findAny();
+    }
+
+    /** Works like {@link #into(IntFunction, Path)}, but the shards continue in at least the given generation. */
+    public static BackupMetadata into(IntFunction<Path> filesOfShard, Path backup, Generation lowest)
+            throws IOException {
         var source = new BackupFiles(backup);
         var metadata = source.readComplete();
         var count = metadata.shards().size();
+        var generation = lowest.isAfter(metadata.generation()) ? lowest : metadata.generation();
         var restored = 0;
         try {
             for (; restored < count; restored++) {
                 var files = filesOfShard.apply(restored);
                 source.readShard(
-                        metadata,
-                        restored,
-                        stored -> copy(files, stored.restoredManifest(metadata.generation()), stored::read));
+                        metadata, restored, stored -> copy(files, stored.restoredManifest(generation), stored::read));
             }
         } finally {
             if (restored < count) {

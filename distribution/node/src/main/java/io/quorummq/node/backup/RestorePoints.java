@@ -61,13 +61,12 @@ public final class RestorePoints {
     }
 
     private List<PointInTimeRestore> plans(@Nullable Instant time, int countMax) throws IOException {
-        var backup = new BackupDirectory(root, cluster, "")
-                .backups().stream()
-                        .filter(found ->
-                                time == null || !found.metadata().taken().isAfter(time))
-                        .map(BackupDirectory.Stored::path)
-                        .findFirst()
-                        .orElse(null);
+        var backups = new BackupDirectory(root, cluster, "").backups();
+        var backup = backups.stream()
+                .filter(found -> time == null || !found.metadata().taken().isAfter(time))
+                .map(BackupDirectory.Stored::path)
+                .findFirst()
+                .orElse(null);
         var plans = new ArrayList<PointInTimeRestore>();
         var failures = new ArrayList<String>();
         for (var next = archives.iterator(); next.hasNext() && plans.size() < countMax; ) {
@@ -76,6 +75,10 @@ public final class RestorePoints {
             } catch (IOException e) {
                 failures.add(FileFailure.text(e));
             }
+        }
+        if (plans.isEmpty() && backup == null && !backups.isEmpty()) {
+            throw new IOException("there is no backup from before that time; the oldest is from "
+                    + backups.get(backups.size() - 1).metadata().taken());
         }
         if (plans.isEmpty()) {
             throw new IOException(String.join("; ", failures));

@@ -3,6 +3,9 @@ package io.quorummq.node.restore;
 
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
+import io.quorummq.control.layout.Layout;
+import io.quorummq.control.layout.LayoutFormat;
+import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.FileFailure;
@@ -15,11 +18,16 @@ import io.quorummq.replication.backup.Restore;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.IdentityFiles;
+import io.quorummq.replication.store.Generation;
+import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.StoredBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Populates a node that has never been started with the files of a backup or of another broker. */
@@ -46,7 +54,20 @@ public final class InstanceRestorer {
      *     or corrupt; no partial copy is left behind
      */
     public BackupMetadata restoreBackup(Path backup) {
-        return restore(backup, () -> Restore.into(this::filesOf, backup));
+        return restore(backup, () -> Restore.into(this::filesOf, backup, lowestGeneration(backup)));
+    }
+
+    /** A substitute for a shard can be older than the shard's last recovery. It would be abandoned at the first start. */
+    private static Generation lowestGeneration(Path backup) throws IOException {
+        var layout = Restore.textIn(backup, ClusterFiles.LAYOUT)
+                .map(LayoutFormat::parse)
+                .orElse(Layout.SINGLE_SHARD);
+        var indexes = BackupMetadata.read(backup).indexes();
+        return IntStream.range(1, Math.min(layout.shardCount(), indexes.size()))
+                .filter(shard -> layout.dataShard(shard).generation().isAfter(Generation.ofIndex(indexes.get(shard))))
+                .mapToObj(shard -> layout.dataShard(shard).generation().next())
+                .max(Comparator.naturalOrder())
+                .orElse(Generation.FIRST);
     }
 
     /**
@@ -85,8 +106,10 @@ public final class InstanceRestorer {
     /** Marks the node last, because without that mark it refuses to start with the restored files. */
     private void markRestored(BackupMetadata metadata) throws IOException {
         try {
+            var generation = Generation.ofIndex(
+                    StoredBackup.summaryOf(new LocalDisk(filesOf(0))).position().index());
             for (var shard = 1; shard < metadata.shards().size(); shard++) {
-                ReplicaMarker.markRestored(home.data(), shard, metadata.generation());
+                ReplicaMarker.markRestored(home.data(), shard, generation);
             }
             identity.markRestored(metadata.hash());
         } catch (ConfigurationException e) {

@@ -87,8 +87,10 @@ public final class SurvivingNodes implements AutoCloseable {
         try (var backup = new OfflineBackup(directory)) {
             var choices = new ArrayList<Choice>();
             choices.add(bestReplica(0, Generation.FIRST)
-                    .orElseThrow(() -> new IOException("no node has a usable replica of shard 0" + details()
-                            + "; restore the last backup instead")));
+                    .orElseThrow(() -> new IOException("no node has a usable replica of shard 0" + details() + "; "
+                            + (homes.get(0).isStandby()
+                                    ? homes.get(0).standbyAdvice()
+                                    : "restore the last backup instead"))));
             backup.add(choices.get(0).origin());
             var layout =
                     backup.text(0, ClusterFiles.LAYOUT).map(LayoutFormat::parse).orElse(Layout.SINGLE_SHARD);

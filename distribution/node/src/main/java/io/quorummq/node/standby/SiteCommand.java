@@ -33,6 +33,9 @@ record SiteCommand<Q, R>(String name, Class<Q> request, Class<R> response, Durat
     /** Takes the next step in sealing or unsealing a primary, and responds whether all shards have got there. */
     static final SiteCommand<Seal, Boolean> SEAL = of("seal", Seal.class, Boolean.class, 30);
 
+    /** Fails if a standby could not start as a primary with its configuration files. */
+    static final SiteCommand<Empty, Empty> CHECK = of("check", Empty.class, Empty.class, 60);
+
     /** Stops a standby from following for a while, and takes back its preparation. Responds with what it has. */
     static final SiteCommand<Empty, Frozen> FREEZE = of("freeze", Empty.class, Frozen.class, 120);
 

@@ -75,6 +75,7 @@ public final class SiteControl implements AutoCloseable {
         if (decided(survey, without).isEmpty()) {
             var nodes = participants(survey, without);
             var seal = sealOf(survey, nodes);
+            requirePromotable(nodes);
             if (sealAndAwait(nodes, seal, without)) {
                 prepare(nodes, seal);
             }
@@ -106,6 +107,13 @@ public final class SiteControl implements AutoCloseable {
             }
             throw new IOException(e.getMessage() + ". " + tryToCancel(), e);
         }
+    }
+
+    private List<NodeEntry> requirePromotable(List<NodeEntry> nodes) throws IOException, InterruptedException {
+        for (var node : nodes) {
+            ask(node, SiteCommand.CHECK, Empty.INSTANCE);
+        }
+        return nodes;
     }
 
     private String sealOf(SiteSurvey survey, List<NodeEntry> nodes) throws IOException {
@@ -224,7 +232,7 @@ public final class SiteControl implements AutoCloseable {
     /** Returns the time before which a forced promotion would keep every confirmed write. */
     public Instant previewPromotion(Set<String> without) throws IOException {
         var survey = survey();
-        var decided = decided(survey, without);
+        var decided = decidedByForce(survey, without);
         return Instant.ofEpochMilli(
                 decided.isPresent()
                         ? decided.get().untilMillis()
@@ -238,10 +246,35 @@ public final class SiteControl implements AutoCloseable {
     /** Makes this instance's site the primary with what it has, and returns the time before which that is everything. */
     public Instant promote(Set<String> without) throws IOException, InterruptedException {
         var survey = survey();
-        var decided = decided(survey, without);
-        var promotion = decided.isPresent() ? decided.get() : prepare(participants(survey, without), null);
+        var decided = decidedByForce(survey, without);
+        var promotion =
+                decided.isPresent() ? decided.get() : prepare(requirePromotable(participants(survey, without)), null);
         awaitServing();
         return Instant.ofEpochMilli(promotion.untilMillis());
+    }
+
+    /** Works like {@link #decided}, but fails if a switchover has made this site the primary, which has lost nothing. */
+    private Optional<Promotion> decidedByForce(SiteSurvey survey, Set<String> without) throws IOException {
+        var decided = decided(survey, without);
+        if (decided.isPresent()
+                && survey.local().stream().anyMatch(node -> node.is(status -> status.role() == SiteRole.PRIMARY))) {
+            if (decided.get().seal() != null) {
+                throw new IOException("this site is the primary; run the command on a node of the standby");
+            }
+            progress.accept("This site has already been promoted");
+        }
+        return decided;
+    }
+
+    /** Returns whether this site was promoted by force, and a node of the old primary may not know it. */
+    public boolean mayHaveRival() {
+        if (files.find()
+                .map(SiteState::promotion)
+                .filter(promotion -> promotion.seal() == null)
+                .isEmpty()) {
+            return false;
+        }
+        return !survey().remote().stream().allMatch(node -> node.is(status -> status.role() != SiteRole.PRIMARY));
     }
 
     /** Returns the promotion of this site that nothing can stop any more, if there is one. */

@@ -98,6 +98,6 @@ public final class SiteFiles {
     }
 
     Path replica() {
-        return directory.resolve("replica");
+        return home.standbyReplica();
     }
 }

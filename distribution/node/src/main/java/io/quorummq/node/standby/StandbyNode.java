@@ -16,7 +16,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +41,17 @@ public final class StandbyNode implements AutoCloseable {
     /** The last status of each other node of this site. */
     private final Map<String, SiteStatus> siblings = new ConcurrentHashMap<>();
 
-    /** Starts the node, or throws {@link ConfigurationException} if its directory or its port is in use. */
-    public StandbyNode(InstanceDirectory home) {
+    private final Supplier<List<String>> configurationErrors;
+    private volatile Optional<String> configurationProblem = Optional.empty();
+
+    /**
+     * Starts the node, or throws {@link ConfigurationException} if its directory or its port is in use.
+     *
+     * @param configurationErrors finds what would keep the instance from starting as a primary
+     */
+    public StandbyNode(InstanceDirectory home, Supplier<List<String>> configurationErrors) {
+        this.configurationErrors = configurationErrors;
+        checkConfiguration();
         files = new SiteFiles(home);
         cluster = files.cluster();
         lock = InstanceDirectoryLock.of(home);
@@ -53,6 +64,7 @@ public final class StandbyNode implements AutoCloseable {
                     this::status,
                     this::heard,
                     List.of(
+                            SiteCommand.CHECK.handledBy(request -> requirePromotable()),
                             SiteCommand.FREEZE.handledBy(request -> follower.frozen(this::freeze)),
                             SiteCommand.CATCH_UP.handledBy(
                                     request -> follower.frozen(replica -> catchUp(replica, request.node()))),
@@ -79,6 +91,23 @@ public final class StandbyNode implements AutoCloseable {
         return SiteClient.portOf(cluster.own());
     }
 
+    /** The node follows regardless, because its copy is valuable whatever the configuration says. */
+    private void checkConfiguration() {
+        configurationProblem = configurationErrors.get().stream()
+                .findFirst()
+                .map(error -> "it could not start as a primary: " + error);
+        configurationProblem.ifPresent(problem -> LOG.warn("This node cannot be promoted, because {}", problem));
+    }
+
+    private Empty requirePromotable() throws IOException {
+        checkConfiguration();
+        var problem = configurationProblem;
+        if (problem.isPresent()) {
+            throw new IOException(problem.get());
+        }
+        return Empty.INSTANCE;
+    }
+
     private SiteStatus status() {
         var state = files.state();
         var applied = follower.applied();
@@ -88,7 +117,10 @@ public final class StandbyNode implements AutoCloseable {
                 ? applied.progress()
                         .withProblem(
                                 "its site was promoted without it: add a new node in its place with 'quorummq cluster add'")
-                : applied.progress();
+                : configurationProblem
+                        .filter(any -> applied.progress().problem().isEmpty())
+                        .map(applied.progress()::withProblem)
+                        .orElse(applied.progress());
         var generation = Math.max(
                 state.generation(),
                 Generation.latestOf(progress.indexes().stream().limit(1).toList())

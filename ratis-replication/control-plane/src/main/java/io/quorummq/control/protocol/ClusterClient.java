@@ -21,6 +21,7 @@ public final class ClusterClient {
     private final Map<String, NodeAddress> nodes = new LinkedHashMap<>();
     private final PeerClient peers;
     private final @Nullable String user;
+    private String advice = "";
 
     private ClusterClient(Map<String, NodeAddress> nodes, PeerClient peers, @Nullable String user) {
         this.nodes.putAll(nodes);
@@ -50,8 +51,12 @@ public final class ClusterClient {
         return new ClusterClient(nodes, peers, name);
     }
 
-    /**
-     * Sends a request to the local node only and returns its response.
+    /** Adds a sentence to the error that no node has responded. */
+    public void adviseIfUnreachable(String text) {
+        advice = ". " + text;
+    }
+
+    /** Sends a request to the local node only and returns its response.
      *
      * @throws ClusterException if the node does not respond or rejects the request
      */
@@ -99,7 +104,7 @@ public final class ClusterClient {
             throw rejection;
         }
         throw new ClusterException(
-                "no node of the cluster responded: " + String.join("; ", absent),
+                "no node of the cluster responded: " + String.join("; ", absent) + advice,
                 false,
                 new IllegalStateException("no response"));
     }

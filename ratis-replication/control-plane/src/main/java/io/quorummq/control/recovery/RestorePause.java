@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.recovery;
 
-import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.CommandType;
@@ -37,7 +36,7 @@ public record RestorePause(Shards shards) implements NodeService {
                 CommandHandler.of(RESUME_SHARD, (request, context) -> resume(context)));
     }
 
-    /** Shard 0 comes last, so the warning stays until all shards have resumed. */
+    /** Shard 0 comes last, because the others may need it while their new leaders start. */
     private CompletableFuture<Boolean> resumeAll() {
         var others = shards.dataShards().stream()
                 .map(shard -> shard.commands().execute(Call.of(RESUME_SHARD)))
@@ -62,9 +61,12 @@ public record RestorePause(Shards shards) implements NodeService {
 
     @Override
     public List<String> warnings() {
-        var isPaused = new ClusterFiles(() -> shards.metadata().state().store())
-                .version(PointInTimeRestore.PAUSED)
-                .isPresent();
+        // One node speaks for each shard. A shard that was split off during a resume can be the only one that is
+        // paused.
+        var isPaused = shards.all().stream()
+                .anyMatch(shard -> shard.serving()
+                        .filter(leader -> appliesTo(leader.files()))
+                        .isPresent());
         return isPaused
                 ? List.of(
                         "deliveries, pushes, bridges, expiry and retention are paused after a restore: resume them with 'quorummq cluster resume'")

@@ -6,6 +6,7 @@ import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.split.SplitSide;
+import io.quorummq.replication.archive.PointInTimeRestore;
 import io.quorummq.replication.artemis.SplitFiles;
 import io.quorummq.replication.snapshot.DiskSpace;
 import io.quorummq.replication.store.DamageException;
@@ -82,8 +83,9 @@ final class LocalCopy implements AutoCloseable {
     /** Captures the files with which the new shard would begin. */
     static StoreImage image(Store store, ShardSplit split) {
         var pages = SplitFiles.withoutForeignPages(store, new SplitSide(split.tenant(), split.range(), true));
-        return store.image(
-                name -> name.value().startsWith("cluster/") ? name.equals(SplitRecord.FILE) : pages.test(name));
+        return store.image(name -> name.value().startsWith("cluster/")
+                ? name.equals(SplitRecord.FILE) || name.equals(PointInTimeRestore.PAUSED)
+                : pages.test(name));
     }
 
     /** Returns the number of bytes that can be written before the node rejects producers. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.trace;
 
+import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.trace.TraceEvent;
@@ -14,10 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.jspecify.annotations.Nullable;
 
 /** Creates trace events and records each one once the change that it describes is durable. */
@@ -100,34 +99,9 @@ final class TraceRecorder {
     }
 
     /**
-     * Runs one of the two callbacks when the transaction ends. Without a transaction, runs one of them when all writes
-     * of this thread are durable or have failed.
+     * Works like {@link AfterCommit#run}.
      */
     void whenDurable(@Nullable Transaction tx, Runnable done, Runnable undone) {
-        if (tx != null && tx.getState() != Transaction.State.COMMITTED) {
-            tx.addOperation(new TransactionOperationAbstract() {
-                @Override
-                public void afterCommit(Transaction committed) {
-                    done.run();
-                }
-
-                @Override
-                public void afterRollback(Transaction rolledBack) {
-                    undone.run();
-                }
-            });
-            return;
-        }
-        server.getStorageManager().afterCompleteOperations(new IOCallback() {
-            @Override
-            public void done() {
-                done.run();
-            }
-
-            @Override
-            public void onError(int code, String text) {
-                undone.run();
-            }
-        });
+        AfterCommit.run(server.getStorageManager(), tx, done, undone);
     }
 }

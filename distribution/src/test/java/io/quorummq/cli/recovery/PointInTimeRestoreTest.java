@@ -95,6 +95,10 @@ final class PointInTimeRestoreTest {
             assertThat(queues.drain("there", there.size())).isEqualTo(there);
             assertThat(restored.command("cluster", "resume")).contains("not paused");
         }
+        assertEarlierStateStaysPausedAcrossSplit(backups, beforeSplit);
+    }
+
+    private void assertEarlierStateStaysPausedAcrossSplit(Path backups, Instant beforeSplit) throws IOException {
         try (var restored = new ShardedCluster(directory.resolve("before-split"), 1, 1)) {
             assertThat(restore(restored, backups, "2100-01-01T00:00:00Z")).contains("ends at");
             assertThat(restore(restored, backups, "2000-01-01T00:00:00Z")).contains("no backup from before that time");

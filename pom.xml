@@ -14,7 +14,9 @@
   </licenses>
   <modules>
     <module>distribution/test-support</module>
+    <module>core/plugin-api</module>
     <module>core</module>
+    <module>core/plugins</module>
     <module>ratis-replication</module>
     <module>ratis-replication/control-plane</module>
     <module>cmq-rest-bridge</module>
@@ -43,6 +45,7 @@
     <jetty.version>12.1.16</jetty.version>
     <jersey.version>3.1.12</jersey.version>
     <jackson.version>2.22.4</jackson.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <commons-text.version>1.15.0</commons-text.version>
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.17.0</micrometer.version>
@@ -116,6 +119,16 @@
         <artifactId>test-support</artifactId>
         <version>${project.version}</version>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>quorummq-plugin-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>plugins</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorummq</groupId>

@@ -14,6 +14,10 @@
       <artifactId>test-support</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quorummq</groupId>
+      <artifactId>quorummq-plugin-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-server</artifactId>
     </dependency>

@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorummq</groupId>
+      <artifactId>plugins</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorummq</groupId>
       <artifactId>ratis-replication</artifactId>
     </dependency>
     <dependency>

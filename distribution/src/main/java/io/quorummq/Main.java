@@ -13,6 +13,7 @@ import io.quorummq.cli.admin.TenantCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.cluster.ClusterCommand;
 import io.quorummq.cli.cluster.ConfigCommand;
+import io.quorummq.cli.cluster.PluginsCommand;
 import io.quorummq.cli.cluster.ShardCommand;
 import io.quorummq.cli.instance.BackupCommand;
 import io.quorummq.cli.instance.CheckCommand;
@@ -97,6 +98,7 @@ public final class Main {
         all.put("cluster", () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, Poller.SYSTEM));
         all.put("shard", () -> new ShardCommand(new PeerConnector(), Poller.SYSTEM));
         all.put("config", () -> new ConfigCommand(new PeerConnector(), ConfirmationPrompt.ofTerminal()));
+        all.put("plugins", () -> new PluginsCommand(new PeerConnector()));
         if (hasLoadTools()) {
             all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
             all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));

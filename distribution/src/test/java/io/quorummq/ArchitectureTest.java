@@ -101,7 +101,7 @@ final class ArchitectureTest {
                 .that()
                 .resideInAPackage("io.quorummq.core..")
                 .should()
-                .dependOnClassesThat(projectPackagesExcept("io.quorummq.core.."))
+                .dependOnClassesThat(projectPackagesExcept("io.quorummq.core..", "io.quorummq.plugin"))
                 .check(product);
         noClasses()
                 .that()
@@ -185,6 +185,7 @@ final class ArchitectureTest {
                         "java..",
                         "javax.crypto..",
                         "javax.security.auth.x500",
+                        "io.quorummq.plugin",
                         "org.jspecify..",
                         "org.slf4j..")
                 .check(product);
@@ -309,6 +310,23 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("jakarta.ws.rs..", "org.glassfish.jersey..")
+                .check(product);
+    }
+
+    @Test
+    void pluginApiDependsOnlyOnJdkAndBundledPluginsOnlyOnIt() {
+        classes()
+                .that()
+                .resideInAPackage("io.quorummq.plugin")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage("io.quorummq.plugin", "java..", "org.jspecify..")
+                .check(product);
+        noClasses()
+                .that()
+                .resideInAPackage("io.quorummq.plugins")
+                .should()
+                .dependOnClassesThat(projectPackagesExcept("io.quorummq.plugins", "io.quorummq.plugin"))
                 .check(product);
     }
 

@@ -62,6 +62,9 @@ public interface FeatureLevel {
     /** The level at which logs record their dependencies and are shipped, and at which a shard can be recovered. */
     int DISASTER_RECOVERY = 5;
 
+    /** Nodes ask each other for their plugins. */
+    int PLUGINS = 5;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

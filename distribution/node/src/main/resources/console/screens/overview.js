@@ -5,6 +5,7 @@ import { html } from "../lib/preact.js";
 import { Activity } from "../parts/activity.js";
 import { Answered, badge, Card, Facts, Heading, queueLink, topicLink } from "../parts/blocks.js";
 import { useOutboxes } from "../parts/outboxes.js";
+import { Plugins } from "../parts/plugins.js";
 import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
 import { TransferButton } from "../parts/transfer.js";
 import { useQuery } from "../query.js";
@@ -157,5 +158,6 @@ export function Overview({ cluster, session }) {
   return html`
     <${Heading} title="Overview" about=${about} />
     <${Answered} query=${cluster}>${nodes}<//>
-    <${Answered} query=${overview}>${(counts) => html`<${Activity} counts=${counts} />`}<//>`;
+    <${Answered} query=${overview}>${(counts) => html`<${Activity} counts=${counts} />`}<//>
+    <${Plugins} session=${session} />`;
 }

@@ -38,6 +38,7 @@ final class MetricReference {
             case "queue", "queues", "other", "connections" -> "queues";
             case "delayed", "leases" -> "delays-and-leases";
             case "cmq", "push" -> "cmq";
+            case "plugin" -> "plugins";
             case "limit", "tenant" -> "limits";
             case "raft", "activation", "scrub", "clock" -> "replication";
             default -> "node";

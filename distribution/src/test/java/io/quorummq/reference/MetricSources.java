@@ -4,6 +4,7 @@ package io.quorummq.reference;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.admin.Metrics;
+import io.quorummq.cli.plugin.RecordingPlugin;
 import io.quorummq.config.Port;
 import io.quorummq.core.artemis.tls.AcceptorTls;
 import io.quorummq.node.monitoring.CertificateExpiryMonitor;
@@ -57,7 +58,12 @@ final class MetricSources {
     }
 
     private static String scrapeNode(Path directory) throws IOException {
-        try (var node = new TestNode(directory, xml -> xml);
+        try (var node = new TestNode(
+                        directory,
+                        xml -> xml.replace(
+                                "</broker-plugins>",
+                                "<broker-plugin class-name='" + RecordingPlugin.class.getName()
+                                        + "'><property key='log' value='metrics'/></broker-plugin></broker-plugins>"));
                 var cmq = node.cmq()) {
             // Some metrics exist only for a CMQ queue, for another queue, or for a tenant with a limit.
             cmq.call("CreateQueue", Map.of("queueName", "orders")).join();

@@ -16,7 +16,7 @@ import javax.tools.ToolProvider;
  * A client program from {@code src/test/clients}, written as a user would write it. It runs in a separate process with
  * its own class path, which the build puts into {@code target/clients}.
  */
-final class ExternalClientProgram {
+public final class ExternalClientProgram {
     private static final Duration TIME_MAX = Duration.ofSeconds(60);
 
     private final Path scratch;
@@ -28,7 +28,8 @@ final class ExternalClientProgram {
     }
 
     /** Compiles the directory's sources against its JAR files and the additional ones given. */
-    static ExternalClientProgram compiled(String directory, Path scratch, Path... furtherJars) throws IOException {
+    public static ExternalClientProgram compiled(String directory, Path scratch, Path... furtherJars)
+            throws IOException {
         return compiled(directory, scratch, List.of(), furtherJars);
     }
 
@@ -69,7 +70,7 @@ final class ExternalClientProgram {
     }
 
     /** Runs a main class and waits for it to exit. */
-    NodeCommandResult run(List<String> options, String mainClass, String... arguments) throws Exception {
+    public NodeCommandResult run(List<String> options, String mainClass, String... arguments) throws Exception {
         var builder = new ProcessBuilder(command(options, mainClass, arguments));
         return DistributionLauncher.run(builder.directory(scratch.toFile()), scratch, TIME_MAX);
     }

@@ -3,6 +3,7 @@ package io.quorummq.rest.api;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.message.SendPolicies;
 import io.quorummq.rest.action.Reply;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -59,6 +60,9 @@ final class ActionErrors {
     }
 
     private static Problem toProblem(CmqError error, String explanation, Map<String, String> names) {
+        if (error == CmqError.PARAMETERS_ERROR && explanation.startsWith(SendPolicies.REJECTION_PREFIX)) {
+            return ProblemType.INVALID_REQUEST.because("The message was " + explanation);
+        }
         var type = typeOf(error, explanation);
         var summary = switch (type) {
             case INTERNAL_ERROR -> "The node failed to process the request";

@@ -13,6 +13,7 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.topic.TopicBroker;
@@ -231,5 +232,10 @@ public interface Broker {
     /** Returns the half messages of the queue. */
     default HalfMessages halfMessages(QueueRecord queue) {
         throw CmqError.NO_TRANSACTIONS.because("queueName", queue.name());
+    }
+
+    /** Returns the message policies, which must see each message before {@link #send} or a similar method does. */
+    default SendPolicies policies() {
+        return SendPolicies.NONE;
     }
 }

@@ -148,7 +148,7 @@ public final class CmqQueue {
      */
     public CompletionStage<List<MessageId>> send(List<NewMessage> messages) {
         check(messages);
-        return broker.send(queue, messages);
+        return broker.send(queue, accepted(messages));
     }
 
     /**
@@ -157,7 +157,7 @@ public final class CmqQueue {
      */
     public CompletionStage<List<MessageId>> sendOnce(List<NewMessage> messages, DeduplicationId id) {
         check(messages);
-        return broker.sendOnce(queue, messages, id);
+        return broker.sendOnce(queue, accepted(messages), id);
     }
 
     /** Works like {@link #send}, but stores half messages. Fails with 4490/10790 if the queue does not accept them. */
@@ -168,7 +168,15 @@ public final class CmqQueue {
             throw CmqError.NO_TRANSACTIONS.because("queueName", queue.name(), "a queue with transaction=1");
         }
         var seconds = firstQuerySeconds.orElse(QueueAttribute.FIRST_QUERY_INTERVAL.of(queue.attributes()));
-        return broker.halfMessages(queue).prepare(messages, account, Duration.ofSeconds(seconds));
+        return broker.halfMessages(queue).prepare(accepted(messages), account, Duration.ofSeconds(seconds));
+    }
+
+    private List<NewMessage> accepted(List<NewMessage> messages) {
+        var policies = broker.policies();
+        var address = queue.name().address();
+        return messages.stream()
+                .map(message -> policies.apply(queues.account(), address, message))
+                .toList();
     }
 
     private boolean acceptsHalfMessages() {

@@ -159,6 +159,11 @@ public final class CmqQueueService {
                 .ifPresent(tenants -> tenants.admit(tenant, traffic));
     }
 
+    /** Returns the caller's account, which is empty for this process itself. */
+    String account() {
+        return account.orElse("");
+    }
+
     /** Returns the tenant that owns these queues. */
     public TenantName tenant() {
         return tenant;

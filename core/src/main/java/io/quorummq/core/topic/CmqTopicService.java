@@ -131,13 +131,23 @@ public final class CmqTopicService {
      * a routing key and the topic filters by routing keys (4000/10700), or if {@link TopicBroker#publish} fails.
      */
     public CompletionStage<List<MessageId>> publish(TopicName name, List<PublishedMessage> messages) {
-        return broker.publish(checkPublish(name, messages), messages);
+        var topic = checkPublish(name, messages);
+        return broker.publish(topic, accepted(topic, messages));
     }
 
     /** Works like {@link #publish}, but stores the messages only once, however often it is called with the same id. */
     public CompletionStage<List<MessageId>> publishOnce(
             TopicName name, List<PublishedMessage> messages, DeduplicationId id) {
-        return broker.publishOnce(checkPublish(name, messages), messages, id);
+        var topic = checkPublish(name, messages);
+        return broker.publishOnce(topic, accepted(topic, messages), id);
+    }
+
+    private List<PublishedMessage> accepted(Topic topic, List<PublishedMessage> messages) {
+        return messages.stream()
+                .map(message -> message.with(broker.policies()
+                        .apply(account.id(), topic.name().address(), message.content())
+                        .metadata()))
+                .toList();
     }
 
     /** Returns the topic, provided that the caller may publish the messages to it. */

@@ -3,6 +3,8 @@ package io.quorummq.core.topic;
 
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.MessageSize;
+import io.quorummq.core.message.NewMessage;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -20,5 +22,14 @@ public record PublishedMessage(
     /** Returns the size that the limits apply to, which is the number of bytes in the body and the metadata. */
     public int size() {
         return MessageSize.ofBody(body, isBase64) + metadata.size();
+    }
+
+    /** Returns the message without its tags and routing key. */
+    public NewMessage content() {
+        return new NewMessage(body, isBase64, Duration.ZERO, metadata);
+    }
+
+    PublishedMessage with(MessageMetadata other) {
+        return new PublishedMessage(body, isBase64, tags, routingKey, other);
     }
 }

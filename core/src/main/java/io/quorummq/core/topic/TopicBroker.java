@@ -4,6 +4,7 @@ package io.quorummq.core.topic;
 import io.quorummq.core.Permission;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.SendPolicies;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -90,4 +91,9 @@ public interface TopicBroker {
      * completes with the same message ids once the first publish is durable. A failed publish does not use up the id.
      */
     CompletionStage<List<MessageId>> publishOnce(Topic topic, List<PublishedMessage> messages, DeduplicationId id);
+
+    /** Returns the message policies, which must see each message before it is published. */
+    default SendPolicies policies() {
+        return SendPolicies.NONE;
+    }
 }

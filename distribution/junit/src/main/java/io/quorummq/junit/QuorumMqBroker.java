@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,11 @@ public final class QuorumMqBroker extends QuorumMqExtension {
      */
     public QuorumMqBroker withBrokerXml(UnaryOperator<String> edit) {
         return new QuorumMqBroker(editsWith(edit));
+    }
+
+    /** Returns a new extension that also runs a plugin of the application, with the given settings. */
+    public QuorumMqBroker withPlugin(Class<?> plugin, Map<String, String> settings) {
+        return withBrokerXml(addingPlugin(plugin, settings));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.quorummq.junit.spi.NodeEndpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public final class QuorumMqCluster extends QuorumMqExtension {
      */
     public QuorumMqCluster withBrokerXml(UnaryOperator<String> edit) {
         return new QuorumMqCluster(editsWith(edit));
+    }
+
+    /** Returns a new extension that also runs a plugin of the application, with the given settings. */
+    public QuorumMqCluster withPlugin(Class<?> plugin, Map<String, String> settings) {
+        return withBrokerXml(addingPlugin(plugin, settings));
     }
 
     /** Returns all three nodes, whether or not they are running. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public abstract sealed class QuorumMqExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback
         permits QuorumMqBroker, QuorumMqCluster {
+    private static final String ADAPTER = "io.quorummq.jms.QuorumMqConnectionFactory";
+
     /**
      * The test classes and tests in progress. Nested classes and classes that inherit the field also trigger the
      * callbacks.
@@ -58,13 +61,26 @@ public abstract sealed class QuorumMqExtension
     }
 
     /**
-     * Returns a JMS adapter connection factory that uses the credential. Its connections survive restarts and
-     * failovers.
+     * Returns a JMS adapter connection factory that uses the credential. Its connections survive restarts and failovers. If the application has {@code jms-adapter}, this is its own {@code QuorumMqConnectionFactory}.
      */
     public ConnectionFactory connectionFactory() {
         var settings = clientSettings();
         try {
-            return BrokerClassLoader.runtime().connectionFactory(settings);
+            return Class.forName(ADAPTER, true, QuorumMqExtension.class.getClassLoader())
+                    .asSubclass(ConnectionFactory.class)
+                    .getConstructor(String.class, String.class, String.class)
+                    .newInstance(settings.jmsUrl(), settings.secretId(), settings.secretKey());
+        } catch (ClassNotFoundException | NoClassDefFoundError withoutAdapter) {
+            return isolatedConnectionFactory();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("failed to create the application's " + ADAPTER, e);
+        }
+    }
+
+    /** Returns a factory from the broker's own copy of the adapter. */
+    ConnectionFactory isolatedConnectionFactory() {
+        try {
+            return BrokerClassLoader.runtime().connectionFactory(clientSettings());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -170,8 +186,21 @@ public abstract sealed class QuorumMqExtension
         return Stream.concat(brokerXmlEdits.stream(), Stream.of(edit)).toList();
     }
 
-    /**
-     * Returns a component that exists only while tests are running, or throws if the extension has not been started.
+    /** Returns the edit of {@code broker.xml} that adds a plugin after the others. */
+    static UnaryOperator<String> addingPlugin(Class<?> plugin, Map<String, String> settings) {
+        var element = new StringBuilder("<broker-plugin class-name='" + plugin.getName() + "'>");
+        settings.forEach((key, value) ->
+                element.append("<property key='" + escaped(key) + "' value='" + escaped(value) + "'/>"));
+        return xml -> xml.replace("</broker-plugins>", element + "</broker-plugin></broker-plugins>");
+    }
+
+    private static String escaped(String text) {
+        return Pattern.compile("[&<'\\t\\r\\n]")
+                .matcher(text)
+                .replaceAll(found -> "&#" + (int) found.group().charAt(0) + ";");
+    }
+
+    /** Returns a component that exists only while tests are running, or throws if the extension has not been started.
      */
     <T> T opened(@Nullable T part) {
         if (part == null) {

@@ -3,6 +3,7 @@ package io.quorummq.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.jms.QuorumMqConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.ObjectMessage;
 import java.io.Serializable;
@@ -33,10 +34,15 @@ final class IsolationTest {
     }
 
     @Test
+    void connectionFactoryIsOfTheApplicationsAdapter() {
+        assertThat(broker.connectionFactory()).isInstanceOf(QuorumMqConnectionFactory.class);
+    }
+
+    @Test
     void listenerReceivesObjectsOfTheApplicationsClasses() {
         var received = new CompletableFuture<Object>();
-        try (var consumer = broker.connectionFactory().createContext();
-                var producer = broker.connectionFactory().createContext()) {
+        try (var consumer = broker.isolatedConnectionFactory().createContext();
+                var producer = broker.isolatedConnectionFactory().createContext()) {
             var queue = consumer.createQueue("objects");
             consumer.createConsumer(queue).setMessageListener(message -> {
                 try {

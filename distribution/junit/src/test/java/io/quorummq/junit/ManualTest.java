@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that the examples in docs/clients/junit.md are taken from tests. */
+/** Verifies that the examples in docs/clients/junit.md and docs/features/plugins.md are taken from tests. */
 final class ManualTest {
     private static final Path TESTS = Path.of("src/test/java/io/quorummq/junit");
     private static final Path APPLICATION = Path.of("../src/test/clients/spring-boot-test");
@@ -45,9 +45,26 @@ final class ManualTest {
         assertThat(Files.readString(APPLICATION.resolve("pom.xml"))).containsIgnoringWhitespaces(dependency);
     }
 
+    @Test
+    void pluginExampleIsTested() throws IOException {
+        var tested = Files.readString(TESTS.resolve("SenderPolicy.java"))
+                + Files.readString(TESTS.resolve("SenderPolicyTest.java"));
+
+        assertThat(examples("features/plugins.md", "java"))
+                .hasSize(2)
+                .allSatisfy(example -> assertThat(tested)
+                        .containsIgnoringWhitespaces(example.replaceAll("(?m)^(package|import) .*", "")));
+        assertThat(examples("features/plugins.md", "xml").toString())
+                .containsIgnoringWhitespaces(examples("xml").get(0));
+    }
+
     private static List<String> examples(String language) throws IOException {
+        return examples("clients/junit.md", language);
+    }
+
+    private static List<String> examples(String page, String language) throws IOException {
         return Pattern.compile("(?s)```" + language + "\n(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/clients/junit.md")))
+                .matcher(Files.readString(Path.of("../../docs", page)))
                 .results()
                 .map(found -> found.group(1))
                 .toList();

@@ -2,6 +2,7 @@
 package io.quorummq.bench;
 
 import io.quorummq.core.thread.Poller;
+import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.probe.JavaHeap;
 import io.quorummq.probe.SendProbe;
@@ -44,18 +45,19 @@ final class FailoverBenchmark {
         var empty = withoutData();
         return new FailoverReport(
                 empty,
-                settings.idleQueues() == 0 ? Optional.empty() : Optional.of(withIdleQueues()),
+                settings.idleQueues() == 0 ? Optional.empty() : Optional.of(withIdleQueues("")),
+                settings.plugin().isEmpty() ? Optional.empty() : Optional.of(withIdleQueues(settings.plugin())),
                 settings.messages() == 0 ? Optional.empty() : Optional.of(withBacklog()));
     }
 
     private FailoverReport.Failovers withoutData() throws Exception {
-        try (var cluster = start("empty")) {
+        try (var cluster = start("empty", "")) {
             return killLeaders(cluster, null);
         }
     }
 
-    private FailoverReport.IdleQueues withIdleQueues() throws Exception {
-        try (var cluster = start("idle queues")) {
+    private FailoverReport.IdleQueues withIdleQueues(String plugin) throws Exception {
+        try (var cluster = start(plugin.isEmpty() ? "idle queues" : "with plugin", plugin)) {
             var queues = new ManyQueues(settings.idleQueues());
             try (var cmq = cluster.cmq(cluster.awaitLeader(WAIT_MAX))) {
                 queues.create(cmq, progress);
@@ -70,7 +72,7 @@ final class FailoverBenchmark {
     }
 
     private FailoverReport.Backlog withBacklog() throws Exception {
-        try (var cluster = start("backlog")) {
+        try (var cluster = start("backlog", "")) {
             var login = cluster.access().credential();
             var backlog = new BenchBacklog(
                     cluster, login, settings.queues(), settings.messageBytes(), clock, random, progress);
@@ -80,13 +82,19 @@ final class FailoverBenchmark {
         }
     }
 
-    private LocalCluster start(String name) throws IOException, InterruptedException {
+    private LocalCluster start(String name, String plugin) throws IOException, InterruptedException {
         progress.accept("starting a cluster for the case: " + name);
         var properties =
                 Map.of("quorummq.raft.election.timeout.millis", Integer.toString(settings.electionTimeoutMillis()));
         return settings.clusters().start(NODES, 1, properties, cluster -> {
             cluster.disableAutomaticSplits();
             cluster.setQueueLimit(Math.max(QUEUE_LIMIT_MIN, settings.idleQueues()));
+            if (!plugin.isEmpty()) {
+                for (var node : cluster.nodes()) {
+                    new BrokerXmlEditor(node.home())
+                            .replace("</broker-plugins>", "<broker-plugin class-name='" + plugin + "'/>$0");
+                }
+            }
         });
     }
 
@@ -141,6 +149,7 @@ final class FailoverBenchmark {
     record Settings(
             int kills,
             int idleQueues,
+            String plugin,
             long messages,
             int queues,
             int messageBytes,

@@ -33,6 +33,12 @@ final class FailoverOptions {
             description = "Number of waiting messages in the third case; 0 skips the case (default: 10000000)")
     private long messages = 10_000_000;
 
+    @Option(
+            names = "--plugin",
+            paramLabel = "CLASS",
+            description = "Repeat the second case with this plugin of the installation, without settings")
+    private String plugin = "";
+
     @Option(names = "--queues", paramLabel = "N", description = "Number of queues that hold the messages (default: 30)")
     private int queues = 30;
 
@@ -70,11 +76,16 @@ final class FailoverOptions {
         BenchSettings.checkRange("--message-size", messageBytes, BenchMessageStamp.BYTES, MESSAGE_BYTES_MAX);
         BenchSettings.checkRange("--settle", settleSeconds, SETTLE_SECONDS_MIN, 3600);
         BenchSettings.checkRange("--election-timeout", electionTimeout, 100, 60_000);
+        if (!plugin.matches("[\\w.]*") || (!plugin.isEmpty() && idleQueues == 0)) {
+            throw new IllegalArgumentException(
+                    "--plugin=" + plugin + ", allowed: a class name, and not with --idle-queues=0");
+        }
         var template = clusters.settings();
         template.requireDiskSpace(usableDiskBytes, FailoverBenchmark.NODES, messages, messageBytes);
         return new FailoverBenchmark.Settings(
                 kills,
                 idleQueues,
+                plugin,
                 messages,
                 queues,
                 messageBytes,

@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** The results of {@code bench failover}, as a table or as JSON. A case that was skipped is empty. */
-record FailoverReport(Failovers empty, Optional<IdleQueues> idle, Optional<Backlog> backlog) implements ClusterReport {
+record FailoverReport(
+        Failovers empty, Optional<IdleQueues> idle, Optional<IdleQueues> withPlugin, Optional<Backlog> backlog)
+        implements ClusterReport {
     boolean isClean() {
         return backlog.isEmpty() || backlog.get().balance().isClean();
     }
@@ -21,6 +23,7 @@ record FailoverReport(Failovers empty, Optional<IdleQueues> idle, Optional<Backl
         out.println("case         median ms    min ms    max ms   ratio  leader heap MB");
         printRow(out, "empty", empty);
         idle.ifPresent(result -> printRow(out, "idle queues", result.failovers()));
+        withPlugin.ifPresent(result -> printRow(out, "with plugin", result.failovers()));
         backlog.ifPresent(result -> printRow(out, "backlog", result.failovers()));
         out.println();
         out.println("ms: the longest time without a confirmed send; kills per case: "
@@ -66,6 +69,10 @@ record FailoverReport(Failovers empty, Optional<IdleQueues> idle, Optional<Backl
                 startCase(json, "idleQueues", idle.get().failovers());
                 json.writeNumberField("queues", idle.get().queues());
                 json.writeNumberField("heapBytesPerQueue", heapBytesPerQueue(idle.get()));
+                json.writeEndObject();
+            }
+            if (withPlugin.isPresent()) {
+                startCase(json, "withPlugin", withPlugin.get().failovers());
                 json.writeEndObject();
             }
             if (backlog.isPresent()) {

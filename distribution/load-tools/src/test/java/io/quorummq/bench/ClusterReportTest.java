@@ -54,6 +54,7 @@ final class ClusterReportTest {
         var report = new FailoverReport(
                 new FailoverReport.Failovers(millis(900, 500, 700, 600), List.of(), 0),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
 
         assertThat(report.isClean()).isTrue();
@@ -90,6 +91,7 @@ final class ClusterReportTest {
         return new FailoverReport(
                 EMPTY,
                 Optional.of(new FailoverReport.IdleQueues(1024, idle)),
+                Optional.empty(),
                 Optional.of(new FailoverReport.Backlog(backlog, balance)));
     }
 

@@ -264,6 +264,7 @@ final class NodeAssembly {
                 tls,
                 new CertificateExpiryMonitor(node.self(), node.tls(), node.wall()),
                 clockSkew,
+                new PluginService(node, node.plugins().all(), metadata.level(), metrics.registry()),
                 new ShardMeters(metrics.registry()),
                 new GatewayMeters(ports.gateway(), ports.router()),
                 new PlacementMeters(management.placement()),

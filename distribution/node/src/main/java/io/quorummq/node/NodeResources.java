@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.plugin.Plugins;
 import io.quorummq.core.thread.LazyWakeupThreadPool;
 import io.quorummq.core.thread.Scheduler;
 import io.quorummq.core.thread.SystemScheduler;
@@ -46,7 +47,8 @@ record NodeResources(
         ThreadPoolExecutor threads,
         LazyWakeupThreadPool forwardedRequests,
         @Nullable TlsFiles tls,
-        GrpcPeerClient peers)
+        GrpcPeerClient peers,
+        Plugins plugins)
         implements NodeService {
     private static final int THREADS_MAX = 8;
 
@@ -70,9 +72,22 @@ record NodeResources(
                 Math.max(THREADS_MAX, 2 * LazyWakeupThreadPool.HALF_THE_PROCESSORS),
                 Threads.factory("forwarded-requests"));
         var tls = readTls(home);
+        var plugins = configuration.loadPlugins(wall);
         var peers = new GrpcPeerClient(cluster.clusterId(), tls, threads);
         return new NodeResources(
-                home, configuration, budget, alarm, wall, random, cluster, settings, threads, forwarded, tls, peers);
+                home,
+                configuration,
+                budget,
+                alarm,
+                wall,
+                random,
+                cluster,
+                settings,
+                threads,
+                forwarded,
+                tls,
+                peers,
+                plugins);
     }
 
     private static ReplicationSettings settings(BrokerConfiguration configuration, MemoryBudget budget) {
@@ -147,5 +162,6 @@ record NodeResources(
         peers.close();
         threads.shutdown();
         forwardedRequests.shutdown();
+        plugins.close();
     }
 }

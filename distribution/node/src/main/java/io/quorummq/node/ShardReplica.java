@@ -170,6 +170,7 @@ final class ShardReplica implements ManagedReplica {
                 shard.queueClock(),
                 node.random(),
                 featureLevel());
+        broker.use(node.plugins().all());
         broker.serveBehind(shared.ports().gateway(), shard.number());
         shared.transport().connect(broker, shard.number(), files);
         if (RestorePause.appliesTo(files)) {

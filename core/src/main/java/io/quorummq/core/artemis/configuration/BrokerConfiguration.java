@@ -6,12 +6,17 @@ import io.quorummq.core.artemis.PluginSettings;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.storage.DiskLimit;
+import io.quorummq.core.plugin.PluginDeclaration;
+import io.quorummq.core.plugin.PluginFolders;
+import io.quorummq.core.plugin.Plugins;
 import io.quorummq.core.thread.CauseChain;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -48,6 +53,7 @@ public final class BrokerConfiguration {
     private final List<PluginSettings> ours;
     private final List<String> ignoredProtocols;
     private final List<ConfigFinding> propertyFindings;
+    private List<PluginDeclaration> userPlugins = List.of();
     private long revision;
     private List<String> replacedDiverts = List.of();
 
@@ -165,11 +171,18 @@ public final class BrokerConfiguration {
     }
 
     private BrokerConfiguration forShard(int number, BrokerXml source) {
-        var copy = of(source, properties, home);
+        // The jars may have changed since they were loaded.
+        var copy = of(
+                source,
+                properties,
+                home,
+                name -> userPlugins.stream()
+                        .anyMatch(plugin ->
+                                !plugin.isArtemis() && plugin.className().equals(name)));
         if (number != 0) {
             DataShardSettings.applyTo(copy.artemis, number);
         }
-        return new BrokerConfiguration(
+        var ofShard = new BrokerConfiguration(
                 source,
                 properties,
                 home,
@@ -178,6 +191,8 @@ public final class BrokerConfiguration {
                 copy.ours,
                 copy.ignoredProtocols,
                 copy.propertyFindings);
+        ofShard.userPlugins = userPlugins;
+        return ofShard;
     }
 
     /** Returns the number of the revision whose settings replace the file's, or 0 if the file's are in effect. */
@@ -209,8 +224,15 @@ public final class BrokerConfiguration {
      * number.
      */
     static BrokerConfiguration of(BrokerXml xml, BrokerProperties properties, Path home) {
+        try (var folders = new PluginFolders(home)) {
+            return of(xml, properties, home, folders::isOwnPlugin);
+        }
+    }
+
+    private static BrokerConfiguration of(
+            BrokerXml xml, BrokerProperties properties, Path home, Predicate<String> isOwnPlugin) {
         var artemis = new FileConfiguration();
-        parse(xml, artemis);
+        var declared = parse(xml, artemis, isOwnPlugin);
         var propertyFindings = properties.applyTo(artemis);
         var ours = new ArrayList<PluginSettings>();
         for (var plugin : List.copyOf(artemis.getBrokerPlugins())) {
@@ -226,15 +248,23 @@ public final class BrokerConfiguration {
         if (isPlainArtemis(ours)) {
             AcceptorOverrides.ofThisProcess().applyTo(artemis);
         }
-        return new BrokerConfiguration(xml, properties, home, 0, artemis, ours, ignoredProtocols, propertyFindings);
+        var configuration =
+                new BrokerConfiguration(xml, properties, home, 0, artemis, ours, ignoredProtocols, propertyFindings);
+        configuration.userPlugins = declared.stream()
+                .filter(plugin ->
+                        ours.stream().noneMatch(own -> own.getClass().getName().equals(plugin.className())))
+                .toList();
+        return configuration;
     }
 
     /**
-     * Parses the XML into the Artemis configuration. Synchronized because DOM nodes cache the last accessed position,
+     * Parses the XML into the Artemis configuration, and returns its plugin elements. Synchronized because DOM nodes cache the last accessed position,
      * so even reading them is not thread-safe.
      */
-    private static synchronized void parse(BrokerXml xml, FileConfiguration artemis) {
-        var core = xml.core();
+    private static synchronized List<PluginDeclaration> parse(
+            BrokerXml xml, FileConfiguration artemis, Predicate<String> isOwnPlugin) {
+        var plugins = PluginElements.read(xml, isOwnPlugin);
+        var core = PluginElements.forArtemis(xml, plugins);
         var hasDiskShare = core.getElementsByTagName("max-disk-usage").getLength() > 0;
         ArtemisDefaults.applyBeforeParsing(artemis, hasDiskShare);
         try {
@@ -244,14 +274,10 @@ public final class BrokerConfiguration {
                 new LegacyJMSConfiguration(artemis).parse(xml.jms().get(), url);
             }
         } catch (Exception e) {
-            throw new ConfigurationException(failedPluginPrefix(e, plugins(xml)) + firstLine(e), e);
+            var names = plugins.stream().map(PluginDeclaration::className).toList();
+            throw new ConfigurationException(failedPluginPrefix(e, names) + firstLine(e), e);
         }
-    }
-
-    private static List<String> plugins(BrokerXml xml) {
-        return xml.elements("broker-plugin").stream()
-                .map(plugin -> plugin.getAttribute("class-name"))
-                .toList();
+        return plugins;
     }
 
     /** Returns an error prefix that names the plugin that threw the exception, or an empty string if no plugin did. */
@@ -408,11 +434,21 @@ public final class BrokerConfiguration {
     /**
      * Checks for problems that would prevent the engine from starting, before anything is opened.
      *
-     * @throws ConfigurationException if an acceptor or a property of {@link QueuePlugin} is invalid
+     * @throws ConfigurationException if an acceptor, a plugin or a property of {@link QueuePlugin} is invalid
      */
     public void requireUsable() {
         new AcceptorChecks(this).requireUsable();
         EngineSettings.of(pluginSettings(new QueuePlugin()));
+        loadPlugins(InstantSource.system()).close();
+    }
+
+    /**
+     * Loads the user's plugins.
+     *
+     * @throws ConfigurationException if one of them cannot be loaded or rejects its settings
+     */
+    public Plugins loadPlugins(InstantSource clock) {
+        return new Plugins(userPlugins, home, clock, System::nanoTime);
     }
 
     /** Returns the endpoints that the engine will open, one for each acceptor that listens on a port. */
@@ -449,7 +485,8 @@ public final class BrokerConfiguration {
     private static String firstLine(Throwable failure) {
         var cause = CauseChain.root(failure);
         var text = cause instanceof ClassNotFoundException
-                ? "class " + cause.getMessage() + " was not found; put its jar into lib/ in the instance directory"
+                ? "class " + cause.getMessage()
+                        + " was not found; put its jar into lib/ in the instance directory, or check the name"
                 : cause.getMessage();
         if (text == null || text.isBlank()) {
             return cause.getClass().getSimpleName();

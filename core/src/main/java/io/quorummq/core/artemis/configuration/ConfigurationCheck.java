@@ -74,7 +74,10 @@ public final class ConfigurationCheck {
                 break;
             }
             found.add(new ConfigFault(culprit, withElementName(culprit, words.get())));
-            xml.remove(culprit);
+            // Without the property, a user's plugin would report it as missing.
+            var isOfPlugin = words.get().startsWith("broker-plugin ")
+                    && culprit.getTagName().equals("property");
+            xml.remove(isOfPlugin ? (Element) culprit.getParentNode() : culprit);
         }
         return Stream.concat(
                         found.stream().sorted(ConfigFault.IN_ORDER).map(ConfigFault::toString), ofNoElement.stream())

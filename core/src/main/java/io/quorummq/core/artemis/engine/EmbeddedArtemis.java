@@ -50,6 +50,7 @@ import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.artemis.queue.deadletter.MirroredDeadLetterPlugin;
 import io.quorummq.core.artemis.queue.deadletter.RoutingOutcomePlugin;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.ArrivalTimePlugin;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.DivertCopyPlugin;
@@ -78,6 +79,7 @@ import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.plugin.LoadedPlugin;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.thread.CauseChain;
@@ -110,6 +112,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final AuthorizationPolicy authorization;
     private final CredentialSecurityManager security;
     private final EngineServer server;
+    private List<LoadedPlugin> plugins = List.of();
     private volatile @Nullable ArtemisBroker broker;
     private volatile @Nullable Runnable afterLastClient;
 
@@ -178,6 +181,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
+                new PluginEngine(server, security.owners()::of, context.budget(), context.clock()),
                 new TraceEngine(server, server::traceFiles, topics.traced(), settings.trace(), context.clock()),
                 new DelayEngine(server, new DelayTargets(context), settings.delayedBytesMax(), context.clock()),
                 topics,
@@ -253,6 +257,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         context.budget()));
     }
 
+    /** Makes the engine run the node's plugins. Must be called before the engine starts. */
+    public void use(List<LoadedPlugin> loaded) {
+        plugins = loaded;
+    }
+
     /**
      * Makes the engine keep its messages where they are: nothing is delivered, pushed, bridged, fetched from another
      * broker, expired or deleted by age. Must be called before the engine starts.
@@ -309,6 +318,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
+        context.part(PluginEngine.class).open(plugins, configuration.shard());
         server.registerBrokerPlugins(rules(unsafe));
         context.parts().forEach(part -> server.registerBrokerPlugins(part.plugins()));
         try {
@@ -430,6 +440,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         }
         server.threads().close();
         abortRequests();
+        context.part(PluginEngine.class).closePlugins();
     }
 
     /**
@@ -443,6 +454,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         stopServing();
         removal.stop(limit);
         abortRequests();
+        context.part(PluginEngine.class).closePlugins();
     }
 
     /** Aborts all pending receives and held responses, because they can no longer complete. */

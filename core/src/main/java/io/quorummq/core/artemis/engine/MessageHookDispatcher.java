@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.PluginSettings;
+import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -62,9 +64,18 @@ final class MessageHookDispatcher {
             try {
                 hook.run(plugin);
             } catch (Throwable e) {
+                if (e instanceof ActiveMQException rejection
+                        && !isOfEngine(plugin)
+                        && namesCalledBy(hook).contains("beforeMessageRoute")) {
+                    ArtemisPluginRejection.mark(rejection, plugin);
+                }
                 handleFailure(plugin, e);
             }
         }
+    }
+
+    private static boolean isOfEngine(ActiveMQServerMessagePlugin plugin) {
+        return plugin.getClass().getName().startsWith(PluginSettings.class.getPackageName());
     }
 
     boolean canAccept(ServerConsumer consumer, MessageReference ref) throws ActiveMQException {

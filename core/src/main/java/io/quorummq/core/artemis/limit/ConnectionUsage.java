@@ -11,12 +11,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the resources that one client connection holds, and enforces the per-connection and broker-wide limits. */
 public final class ConnectionUsage {
@@ -42,6 +44,7 @@ public final class ConnectionUsage {
      */
     private final Set<SimpleString> queues = ConcurrentHashMap.newKeySet();
 
+    private final AtomicReference<@Nullable ActiveMQException> rejectedSend = new AtomicReference<>();
     private boolean isLoggedIn;
 
     ConnectionUsage(
@@ -85,6 +88,16 @@ public final class ConnectionUsage {
         channel().ifPresent(channel -> ErrorFrames.send(connection.getProtocolName(), channel, error, true));
         // The client has already received its error. Artemis would log any other exception type for each MQTT client.
         return isMqtt() ? new ActiveMQSecurityException(error.reason()) : error;
+    }
+
+    /** Keeps the reason why a send was rejected for STOMP, whose error frame Artemis would build without it. */
+    public void noteRejectedSend(ActiveMQException rejection) {
+        rejectedSend.set(rejection);
+    }
+
+    /** Returns and forgets what {@link #noteRejectedSend} has kept. */
+    public Optional<ActiveMQException> takeRejectedSend() {
+        return Optional.ofNullable(rejectedSend.getAndSet(null));
     }
 
     private boolean isMqtt() {

@@ -95,7 +95,7 @@ final class EmbeddedNode implements BrokerControl {
         } catch (LinkageError e) {
             next.close(); // The node closes itself only after an exception, not after an error.
             throw new IllegalStateException(
-                    "failed to load a class for the broker; a plugin can use the test's class directories and the"
+                    "failed to load a class for the broker; an Artemis plugin can use the test's class directories and the"
                             + " broker's libraries, but not the test's other jars: " + e,
                     e);
         }

@@ -155,6 +155,7 @@ public final class Console implements Request.Handler, AutoCloseable {
             case "TransferLeadership" ->
                 cluster.transferLeadership(user, form.getOrDefault("node", ""), form.getOrDefault("shard", "0"));
             case "DescribeShardTenants" -> cluster.listShardTenants(user);
+            case "DescribePlugins" -> cluster.listPlugins(user);
             case "DescribeOutboxes" -> cluster.listOutboxes(user);
             default -> actions.call(call, user, form, exchange);
         };

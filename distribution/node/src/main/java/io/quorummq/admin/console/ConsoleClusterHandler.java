@@ -2,6 +2,7 @@
 package io.quorummq.admin.console;
 
 import io.quorummq.control.protocol.AdminCommands;
+import io.quorummq.control.protocol.AdminRequests;
 import io.quorummq.control.protocol.AdminRequests.AddTenantCredentialRequest;
 import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
 import io.quorummq.control.protocol.Call;
@@ -178,6 +179,12 @@ public final class ConsoleClusterHandler {
     CompletableFuture<byte[]> listOutboxes(Credential by) {
         requireAdministrator(by, "Listing outboxes");
         return send(Call.of(AdminCommands.SHARD_OUTBOXES)).thenApply(JsonCodec::bytes);
+    }
+
+    CompletableFuture<byte[]> listPlugins(Credential by) {
+        requireAdministrator(by, "Listing plugins");
+        return send(Call.of(AdminCommands.PLUGINS, new AdminRequests.StatusRequest(false)))
+                .thenApply(JsonCodec::bytes);
     }
 
     private static void requireOtherUser(Credential by, String user) {

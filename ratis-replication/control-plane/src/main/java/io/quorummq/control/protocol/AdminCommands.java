@@ -86,6 +86,10 @@ public final class AdminCommands {
     public static final CommandType<RecoverRequest, RecoveryPlan> SHARD_RECOVER = CommandType.audited(
             "shard-recover", Target.METADATA_LEADER, RecoverRequest.class, RecoveryPlan.class, Duration.ofHours(12));
 
+    /** Lists the plugins of all nodes, or only those of the node that receives it. */
+    public static final CommandType<StatusRequest, PluginListing> PLUGINS = CommandType.reading(
+            "plugins", Target.NODE, StatusRequest.class, PluginListing.class, Duration.ofSeconds(15));
+
     /** Responds whether the cluster was paused after a restore. */
     public static final CommandType<Empty, Boolean> RESUME =
             CommandType.audited("resume", Target.NODE, Empty.class, Boolean.class, Duration.ofSeconds(90));

@@ -16,12 +16,14 @@ import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.plugin.LoadedPlugin;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.tenant.Tenants;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,11 @@ public final class ActiveBroker implements ShardEngine {
      */
     public void pushTo(PushListener listener) {
         pusher = listener;
+    }
+
+    /** Works like {@link EmbeddedArtemis#use}. */
+    public void use(List<LoadedPlugin> plugins) {
+        engine.use(plugins);
     }
 
     /** Works like {@link EmbeddedArtemis#pauseAfterRestore}. */

@@ -6,6 +6,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
@@ -16,6 +17,7 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.HalfMessages;
+import io.quorummq.core.queue.HalfMessages.Query;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
@@ -408,6 +410,7 @@ final class HalfMessageQueue implements HalfMessages {
                 write.in(tx);
             } catch (Exception e) {
                 tx.rollback();
+                ArtemisPluginRejection.throwIfMarked(e);
                 throw e;
             }
             tx.commit();

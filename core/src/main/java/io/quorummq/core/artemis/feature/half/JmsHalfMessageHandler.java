@@ -61,6 +61,11 @@ public final class JmsHalfMessageHandler {
         return message.containsProperty(STEP);
     }
 
+    /** Returns whether a request carries a new message, as opposed to the decision about one. */
+    public static boolean isPreparation(Message request) {
+        return "prepare".equals(String.valueOf(request.getObjectProperty(STEP)));
+    }
+
     /** Prepares, commits or rolls back a half message. The session's response is held until the result is durable. */
     public void perform(ServerSession session, GateQueue queue, Message message, boolean isInTransaction)
             throws Exception {

@@ -10,6 +10,7 @@ import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.management.QueueManagement.BrowseRequest;
 import io.quorummq.core.management.QueueManagement.BrowseResult;
+import io.quorummq.core.management.QueueManagement.ClosedConsumer;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
@@ -126,7 +127,7 @@ record ArtemisManagement(
     public CompletionStage<MessageId> put(String name, NewMessage message) {
         var queue = operator.queue("queueName", name, Permission.SEND);
         return new FutureExecutor(Runnable::run)
-                .call(() -> transfers.put(queue, message))
+                .call(() -> transfers.put(queue, message, operator.account()))
                 .thenCompose(stored -> stored);
     }
 

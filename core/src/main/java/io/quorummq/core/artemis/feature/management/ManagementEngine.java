@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -48,7 +49,11 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
         this.context = context;
         this.permissions = permissions;
         this.nanoTime = nanoTime;
-        this.transfers = new MessageTransferService(server, policy, context.clock());
+        this.transfers = new MessageTransferService(
+                server,
+                policy,
+                (account, address, message) -> context.part(PluginEngine.class).apply(account, address, message),
+                context.clock());
         this.census = new DeadLetterCounter(server, context.queues(), nanoTime);
     }
 

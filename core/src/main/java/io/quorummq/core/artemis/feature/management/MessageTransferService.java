@@ -5,6 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.SendPath;
@@ -17,6 +18,7 @@ import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.trace.TraceStage;
 import java.time.InstantSource;
@@ -40,12 +42,13 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
  * Stores messages directly in a target queue, bypassing the diverts, filters and other queues of its address, and
  * removes them from a source queue.
  */
-record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantSource clock) {
+record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPolicies plugins, InstantSource clock) {
     /** Stores a new message in the queue. The result completes when the message is durable. */
-    CompletionStage<MessageId> put(Queue target, NewMessage original) throws Exception {
+    CompletionStage<MessageId> put(Queue target, NewMessage original, String account) throws Exception {
+        var accepted = plugins.apply(account, target.getAddress().toString(), original);
         var id = new MessageId(server.getStorageManager().generateID());
         var message = new ApiMessageEncoder(server, clock, policy::ownerOf)
-                .forQueue(original, id.value(), id, target.getAddress());
+                .forQueue(accepted, id.value(), id, target.getAddress());
         // A last-value queue has no CMQ attributes or rate limits, so only its capacity is checked, as for a move.
         var path = target instanceof GateQueue ? SendPath.MANAGEMENT_PUT : SendPath.MANAGEMENT_MOVE;
         policy.check(path, ApiSend.put(target, original, message));
@@ -55,6 +58,7 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, InstantS
                 route(message, target, tx);
             } catch (Exception e) {
                 tx.rollback();
+                ArtemisPluginRejection.throwIfMarked(e);
                 throw e;
             }
             tx.commit();

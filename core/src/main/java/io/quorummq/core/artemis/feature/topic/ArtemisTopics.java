@@ -6,12 +6,14 @@ import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
+import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.PublishedMessage;
@@ -41,6 +43,7 @@ public final class ArtemisTopics implements TopicBroker {
     private final HttpDeliveries deliveries;
     private final CallerPermissions permissions;
     private final CmqTopicPublisher publisher;
+    private final SendPolicies policies;
     private final ProvisionalCounts counts;
     private final InstantSource clock;
     private final FutureExecutor control;
@@ -67,8 +70,14 @@ public final class ArtemisTopics implements TopicBroker {
         this.permissions = permissions;
         this.clock = context.clock();
         this.publisher = new CmqTopicPublisher(server, engine.subscribers(), policy, repeatedSends, clock);
+        this.policies = context.part(PluginEngine.class);
         this.counts = new ProvisionalCounts(context);
         this.control = control;
+    }
+
+    @Override
+    public SendPolicies policies() {
+        return policies;
     }
 
     @Override

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -117,6 +118,7 @@ final class CmqTopicPublisher {
             } catch (Exception e) {
                 // Otherwise, the messages routed so far would keep counting toward the sizes of their addresses.
                 tx.rollback();
+                ArtemisPluginRejection.throwIfMarked(e);
                 throw e;
             }
             tx.commit();

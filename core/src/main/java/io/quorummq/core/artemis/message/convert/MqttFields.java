@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -66,5 +67,22 @@ public final class MqttFields {
             }
         }
         return byPosition.values();
+    }
+
+    /** Sets user properties, in place of all that have the same names. */
+    public static void setUserProperties(Message core, Map<String, Object> values) {
+        var pairs = new ArrayList<>(orderedUserProperties(core));
+        pairs.removeIf(pair -> values.containsKey(pair.getKey()));
+        values.forEach((name, value) -> pairs.add(Map.entry(name, value.toString())));
+        List.copyOf(core.getPropertyNames()).stream()
+                .filter(key -> USER_PROPERTY.matcher(key).matches())
+                .forEach(core::removeProperty);
+        for (var i = 0; i < pairs.size(); i++) {
+            core.putStringProperty(
+                    MQTTUtil.MQTT_USER_PROPERTY_KEY_PREFIX + i + "."
+                            + pairs.get(i).getKey(),
+                    pairs.get(i).getValue());
+        }
+        core.putIntProperty(MQTTUtil.MQTT_USER_PROPERTY_EXISTS_KEY, pairs.size());
     }
 }

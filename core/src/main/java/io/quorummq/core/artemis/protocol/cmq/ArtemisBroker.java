@@ -23,6 +23,7 @@ import io.quorummq.core.artemis.queue.catalog.DestinationNames;
 import io.quorummq.core.artemis.queue.catalog.QueueAliases;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
+import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.security.CallerPermissions;
@@ -44,6 +45,7 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.LeaseControl;
@@ -155,6 +157,11 @@ public final class ArtemisBroker implements Broker {
     @Override
     public Optional<Tenants> tenants() {
         return Optional.of(tenants);
+    }
+
+    @Override
+    public SendPolicies policies() {
+        return context.part(PluginEngine.class);
     }
 
     @Override

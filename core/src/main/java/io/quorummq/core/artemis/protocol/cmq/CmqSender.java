@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.cmq;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
@@ -115,6 +116,7 @@ final class CmqSender {
                     // Otherwise the messages already routed would still count toward the size of the address.
                     tx.rollback();
                 }
+                ArtemisPluginRejection.throwIfMarked(e);
                 throw e;
             }
             if (tx != null) {

@@ -127,6 +127,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
                     MQTTReasonCodes.MALFORMED_PACKET, "the first packet is not a valid CONNECT");
         }
         user = connect.payload().userName();
+        writer().configure(connect.variableHeader().properties());
         var parsed = ConnectRequest.read(connect, artemis(), protocol);
         try {
             server.validateUser(user, parsed.password(), artemis().connection(), protocol.getSecurityDomain());

@@ -71,7 +71,7 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
                 journal,
                 spread,
                 new MqttSessionOwnershipPolicy(subscriptions, spread, security, credentials),
-                new WillPublisher(server, security, retained, refusals),
+                new WillPublisher(server, security, retained, refusals, context),
                 context.clock(),
                 context.budget().bytes(MemoryBudget.Share.CLIENT_STATE) / IDLE_SESSIONS_DIVISOR);
         server.addProtocolManagerFactory(new MqttProtocolFactory(this, packetBytesMax));

@@ -5,6 +5,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.quorummq.core.artemis.queue.plugin.PolicyRejectionException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.util.HashMap;
 import java.util.Map;
@@ -69,21 +70,27 @@ final class MqttPublishHandler {
         var qos = packet.fixedHeader().qosLevel();
         var id = packet.variableHeader().packetId();
         var reasonCode = MQTTReasonCodes.SUCCESS;
+        String reason = null;
         try {
             if (qos != MqttQoS.EXACTLY_ONCE) {
                 store(toMessage(artemis, topic, packet));
             } else if (!session.incoming().contains(id)) {
                 storeOnce(toMessage(artemis, topic, packet), id);
             }
-        } catch (ActiveMQSecurityException e) {
+        } catch (ActiveMQSecurityException | PolicyRejectionException e) {
             // MQTT 3 has no negative acknowledgement.
             if (!artemis.isMqtt5() && protocol.isCloseMqttConnectionOnPublishAuthorizationFailure()) {
                 throw e;
             }
-            reasonCode = MQTTReasonCodes.NOT_AUTHORIZED;
+            reasonCode = MqttPacketFields.reasonCode(e);
+            reason = e instanceof PolicyRejectionException ? e.getMessage() : null;
         }
         if (qos != MqttQoS.AT_MOST_ONCE) {
-            writer.reply(qos == MqttQoS.EXACTLY_ONCE ? MqttMessageType.PUBREC : MqttMessageType.PUBACK, id, reasonCode);
+            writer.reply(
+                    qos == MqttQoS.EXACTLY_ONCE ? MqttMessageType.PUBREC : MqttMessageType.PUBACK,
+                    id,
+                    reasonCode,
+                    reason);
         }
     }
 

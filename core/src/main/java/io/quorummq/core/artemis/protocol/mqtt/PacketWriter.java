@@ -32,6 +32,7 @@ final class PacketWriter {
     private final MQTTProtocolManager protocol;
     private final Channel channel;
     private volatile OperationContext writes;
+    private volatile boolean acceptsReasons;
 
     PacketWriter(MqttSessionAccessor artemis, MQTTProtocolManager protocol) {
         this.artemis = artemis;
@@ -71,11 +72,26 @@ final class PacketWriter {
 
     /** Sends PUBACK, PUBREC, PUBREL or PUBCOMP. */
     void reply(MqttMessageType type, int packetId, byte reasonCode) {
+        reply(type, packetId, reasonCode, null);
+    }
+
+    /** Takes from CONNECT whether the client accepts reasons in acknowledgements, and how large a packet can be. */
+    void configure(MqttProperties connect) {
+        var asked = MQTTUtil.getProperty(Integer.class, connect, MqttPropertyType.REQUEST_PROBLEM_INFORMATION, 1);
+        var bytesMax = MQTTUtil.getProperty(Integer.class, connect, MqttPropertyType.MAXIMUM_PACKET_SIZE, -1);
+        acceptsReasons = asked != 0 && Integer.toUnsignedLong(bytesMax) > 4L * REASON_CHARACTERS_MAX;
+    }
+
+    /** Acknowledges a packet with a reason, if the client accepts one. */
+    void reply(MqttMessageType type, int packetId, byte reasonCode, @Nullable String reason) {
         var qos = type == MqttMessageType.PUBREL ? MqttQoS.AT_LEAST_ONCE : MqttQoS.AT_MOST_ONCE;
         send(new MqttMessage(
                 new MqttFixedHeader(type, false, qos, false, 0),
                 artemis.isMqtt5()
-                        ? new MqttPubReplyMessageVariableHeader(packetId, reasonCode, MqttProperties.NO_PROPERTIES)
+                        ? new MqttPubReplyMessageVariableHeader(
+                                packetId,
+                                reasonCode,
+                                reason != null && acceptsReasons ? properties(reason) : MqttProperties.NO_PROPERTIES)
                         : MqttMessageIdVariableHeader.from(packetId)));
     }
 

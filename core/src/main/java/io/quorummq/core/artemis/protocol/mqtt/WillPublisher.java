@@ -3,6 +3,8 @@ package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
@@ -20,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  * owner of the session has at that time. A will that is rejected is logged and discarded.
  */
 record WillPublisher(
-        ActiveMQServer server, CredentialSecurityManager security, RetainedMessages retained, RejectionLog refusals) {
+        ActiveMQServer server,
+        CredentialSecurityManager security,
+        RetainedMessages retained,
+        RejectionLog refusals,
+        EngineContext engine) {
 
     /**
      * Publishes a will. A will that is rejected is logged and discarded.
@@ -55,6 +61,7 @@ record WillPublisher(
         if (security.missingPermission(owner, address, CheckType.SEND).isPresent()) {
             throw new ActiveMQSecurityException("the user lacks permission send on address " + address);
         }
+        engine.part(PluginEngine.class).apply(owner, address, message);
         var known = server.getAddressInfo(address);
         message.setDurable(true).setRoutingType(known == null ? RoutingType.MULTICAST : known.getRoutingType());
         var context = new RoutingContextImpl(null);

@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.protocol.amqp.TenantPrefixes;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.ClientSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -71,6 +72,10 @@ public final class ClientAdmission {
 
     RequestIdTranslator requestIds() {
         return requestIds.get();
+    }
+
+    PluginEngine plugins() {
+        return context.part(PluginEngine.class);
     }
 
     MqttEngine mqtt() {

@@ -4,15 +4,21 @@ package io.quorummq.core.artemis.protocol.session;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
 import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.queue.plugin.PolicyRejectionException;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.DelegatedLogin;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the messages that a session sends, and takes those that Artemis must not route. */
@@ -36,6 +42,7 @@ record SessionSendRules(
         try {
             queueRules.checkName(bare);
             if (shardRules.isRemoteTemporary(bare)) {
+                applyPolicies(tx, bare, message, false);
                 // The owner applies the rules for producers, but only this shard knows the IDs that it has substituted.
                 admission.requestIds().beforeSend(session, tx, message, false, false);
                 session.remote()
@@ -64,9 +71,13 @@ record SessionSendRules(
         try {
             var queue = admission.queueAt(own);
             admission.admit(session, tx, own, queue, message);
-            if (queue != null
+            var isHalf = queue != null
                     && routing != RoutingType.MULTICAST
-                    && JmsHalfMessageHandler.isTransactionRequest(queue, message)) {
+                    && JmsHalfMessageHandler.isTransactionRequest(queue, message);
+            if (!isHalf || JmsHalfMessageHandler.isPreparation(message)) {
+                applyPolicies(tx, own, message, !session.skipsPermissions());
+            }
+            if (queue != null && isHalf) {
                 admission.halfMessages().perform(session, queue, message, tx != null && !session.commitsEachSend());
                 return Optional.empty();
             }
@@ -76,6 +87,38 @@ record SessionSendRules(
             throw failTransaction(tx, new SendRejectedException(halfMessageError.message()));
         }
         return Optional.of(named);
+    }
+
+    /**
+     * Has the message policies check a message, unless another shard has accepted it.
+     *
+     * @param needsPermission whether Artemis will check the permission, which would be too late for the policies
+     */
+    private void applyPolicies(@Nullable Transaction tx, SimpleString address, Message message, boolean needsPermission)
+            throws Exception {
+        var plugins = admission.plugins();
+        if (!plugins.hasPolicies()
+                || session.getRemotingConnection() instanceof DelegatedLogin
+                || address.equals(server.getConfiguration().getManagementAddress())) {
+            return;
+        }
+        try {
+            if (needsPermission) {
+                var queue =
+                        CompositeAddress.isFullyQualified(address) ? CompositeAddress.extractQueueName(address) : null;
+                server.getSecurityStore()
+                        .check(CompositeAddress.extractAddressName(address), queue, CheckType.SEND, session);
+            }
+            plugins.apply(CredentialSecurityManager.accountOf(session), address, message);
+        } catch (ActiveMQException rejection) {
+            if (message instanceof LargeServerMessage large) {
+                large.deleteFile();
+            }
+            if (rejection instanceof PolicyRejectionException || rejection instanceof SendRejectedException) {
+                usage.connection().noteRejectedSend(rejection);
+            }
+            throw failTransaction(tx, rejection);
+        }
     }
 
     private void checkDestination(SimpleString address, Message message)

@@ -451,6 +451,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         super.disableSecurity();
     }
 
+    boolean skipsPermissions() {
+        return skipsPermissions;
+    }
+
     @Override
     public void enableSecurity() {
         super.enableSecurity();

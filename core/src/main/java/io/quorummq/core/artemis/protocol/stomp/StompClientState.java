@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.core.io.IOCallback;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class StompClientState {
     private final StompConnection connection;
     private final VersionedStompFrameHandler artemis;
+    private final ResourceLimitEngine limits;
     private final StompSession session;
     private final StompDestinations destinations;
     private final StompTransactions transactions;
@@ -35,6 +37,7 @@ final class StompClientState {
             throws ActiveMQStompException, ActiveMQException {
         this.connection = connection;
         this.artemis = artemis;
+        this.limits = limits;
         this.session = connection.getSession();
         this.destinations =
                 new StompDestinations(connection.getManager().getServer(), session.getCoreSession(), options);
@@ -92,7 +95,15 @@ final class StompClientState {
         // Artemis would confirm a message for an unknown transaction, and discard it.
         transactions.requireOpenIfNamed(request);
         destinations.prepareSend(request);
-        return artemis.onSend(request);
+        var error = artemis.onSend(request);
+        var rejection = error == null
+                ? Optional.<ActiveMQException>empty()
+                : limits.of(connection).takeRejectedSend();
+        if (rejection.isPresent()) {
+            throw new ActiveMQStompException(
+                    connection, String.valueOf(rejection.get().getMessage()));
+        }
+        return error;
     }
 
     /** Handles an ACK or a NACK frame. */

@@ -8,7 +8,6 @@ import io.quorummq.core.message.ReplyTo;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.core.topic.PublishedMessage;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Date;
@@ -54,8 +53,7 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
      */
     public Message forTopic(
             PublishedMessage message, long id, MessageId shown, SimpleString address, Map<String, Object> labels) {
-        var content = new NewMessage(message.body(), message.isBase64(), Duration.ZERO, message.metadata());
-        return encode(content, id, shown, labels).setAddress(address).setRoutingType(RoutingType.MULTICAST);
+        return encode(message.content(), id, shown, labels).setAddress(address).setRoutingType(RoutingType.MULTICAST);
     }
 
     private Message encode(NewMessage message, long id, MessageId shown, Map<String, Object> labels) {

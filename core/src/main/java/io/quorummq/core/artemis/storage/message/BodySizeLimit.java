@@ -39,7 +39,7 @@ public final class BodySizeLimit implements ActiveMQServerMessagePlugin {
      * Returns the maximum body size for a CMQ caller. A body takes several times its size, because it is held as text,
      * as JSON and as bytes. Responses are limited for the node as a whole, so this does not shrink when shards are added.
      */
-    private long cmqBytesMax() {
+    public long cmqBytesMax() {
         return Math.min(CMQ_BYTES_MAX, budget.nodeHeapBytes() / 64);
     }
 

@@ -183,7 +183,8 @@ public final class MessageMetadataReader {
         return id != null && !isRequest && id.startsWith(ULONG_ID) ? id.substring(ULONG_ID.length()) : id;
     }
 
-    private static @Nullable String producerMessageId(Message message) {
+    /** Returns the JMS or AMQP message id, without decoding the properties of an AMQP message. */
+    public static @Nullable String producerMessageId(Message message) {
         return message instanceof AMQPMessage
                 ? AMQPMessageIdHelper.INSTANCE.toMessageIdString(message.getUserID())
                 : MessageMapper.sentId(message);

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.plugin;
+
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/** What the broker provides to one instance of a plugin. It is thread-safe, and valid until the instance is closed. */
+public interface PluginContext {
+    /** Returns the {@code <property>} elements of the plugin in {@code broker.xml}, as an unmodifiable map in their order. */
+    Map<String, String> settings();
+
+    /** Returns the instance directory, against which relative paths in the settings should be resolved. */
+    Path home();
+
+    /** Returns the number of the shard, which is 0 for an instance that only validates its settings. */
+    int shard();
+
+    /** Returns the cluster clock, which never runs backward, even across a failover. */
+    InstantSource clock();
+
+    /** Returns a logger that writes to the node's log, by default at level INFO and above. */
+    System.Logger logger();
+
+    /**
+     * Returns a function that adds to the metric {@code quorummq_plugin_custom_total}. All instances on a node share the count.
+     *
+     * @param name the value of the label {@code name}: up to 64 lowercase letters, digits and underscores
+     * @throws IllegalArgumentException if the name is invalid, or the plugin already has 100 counters
+     */
+    LongConsumer counter(String name);
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import io.quorummq.core.plugin.PluginDeclaration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.w3c.dom.Element;
+
+/** Reads the {@code <broker-plugin>} elements, and hides those of QuorumMQ's own API from Artemis. */
+final class PluginElements {
+    private static final String ELEMENT = "broker-plugin";
+    private static final String CLASS = "class-name";
+
+    private PluginElements() {}
+
+    /** Returns the elements in their order, including those that only carry QuorumMQ's settings. */
+    static List<PluginDeclaration> read(BrokerXml xml, Predicate<String> isOwn) {
+        return xml.elements(ELEMENT).stream()
+                .map(element -> {
+                    var settings = new LinkedHashMap<String, String>();
+                    named(element, "property")
+                            .forEach(property ->
+                                    settings.put(property.getAttribute("key"), property.getAttribute("value")));
+                    return new PluginDeclaration(
+                            element.getAttribute(CLASS), settings, !isOwn.test(element.getAttribute(CLASS)));
+                })
+                .toList();
+    }
+
+    /** Returns the {@code <core>} element, or a copy of it that has only the Artemis plugins. */
+    static Element forArtemis(BrokerXml xml, List<PluginDeclaration> plugins) {
+        if (plugins.stream().allMatch(PluginDeclaration::isArtemis)) {
+            return xml.core();
+        }
+        var core = (Element) xml.core().cloneNode(true);
+        var elements = named(core, ELEMENT);
+        for (var i = 0; i < elements.size(); i++) {
+            if (!plugins.get(i).isArtemis()) {
+                elements.get(i).getParentNode().removeChild(elements.get(i));
+            }
+        }
+        return core;
+    }
+
+    private static List<Element> named(Element parent, String name) {
+        var elements = parent.getElementsByTagName(name);
+        return IntStream.range(0, elements.getLength())
+                .mapToObj(i -> (Element) elements.item(i))
+                .toList();
+    }
+}

@@ -1,0 +1,183 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.plugin;
+
+import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.LogLimiter;
+import io.quorummq.plugin.BrokerEventListener;
+import io.quorummq.plugin.BrokerPlugin;
+import io.quorummq.plugin.MessagePolicy;
+import io.quorummq.plugin.PluginContext;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A configured plugin on this node: its class and what outlives its instances. */
+public final class LoadedPlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(LoadedPlugin.class);
+    private static final Pattern COUNTER_NAME = Pattern.compile("[a-z0-9_]{1,64}");
+    private static final int COUNTERS_MAX = 100;
+
+    private final String name;
+    private final PluginDeclaration declaration;
+    private final Class<?> type;
+    private final PluginOrigin origin;
+    private final Path home;
+    private final PluginStatistics statistics;
+    private final LogLimiter failures;
+    private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
+
+    /** Code of the plugin. */
+    interface Code {
+        void run() throws Exception;
+    }
+
+    LoadedPlugin(String name, PluginDeclaration declaration, Class<?> type, Path home, LongSupplier nanoTime)
+            throws IOException {
+        this.name = name;
+        this.declaration = declaration;
+        this.type = type;
+        this.origin = PluginOrigin.of(type);
+        this.home = home;
+        this.statistics = new PluginStatistics(nanoTime);
+        this.failures = new LogLimiter(Duration.ofSeconds(10), nanoTime);
+    }
+
+    /** Returns the simple name of the class, with a number if the class is configured more than once. */
+    public String name() {
+        return name;
+    }
+
+    public String className() {
+        return declaration.className();
+    }
+
+    public boolean isArtemis() {
+        return declaration.isArtemis();
+    }
+
+    public boolean isPolicy() {
+        return MessagePolicy.class.isAssignableFrom(type);
+    }
+
+    public boolean isListener() {
+        return BrokerEventListener.class.isAssignableFrom(type);
+    }
+
+    public PluginOrigin origin() {
+        return origin;
+    }
+
+    /** Returns a checksum of a policy's settings. Those of other plugins may well differ between nodes, so theirs is empty. */
+    public String settingsChecksum() {
+        return isPolicy() ? PluginOrigin.checksumOf(declaration.settings()) : "";
+    }
+
+    public PluginStatistics statistics() {
+        return statistics;
+    }
+
+    /** Returns the plugin's own counters by name. */
+    public Map<String, LongAdder> counters() {
+        return Collections.unmodifiableMap(counters);
+    }
+
+    /** Creates an instance and configures it. */
+    BrokerPlugin create(int shard, InstantSource clock) throws Exception {
+        var created = new AtomicReference<BrokerPlugin>();
+        try {
+            run(() -> created.set(
+                    type.asSubclass(BrokerPlugin.class).getConstructor().newInstance()));
+        } catch (InvocationTargetException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+        var plugin = Objects.requireNonNull(created.get());
+        run(() -> plugin.configure(new Context(shard, clock)));
+        return plugin;
+    }
+
+    /** Runs code with the plugin's class loader as the thread's, in which its libraries look for their services. */
+    void run(Code code) throws Exception {
+        var thread = Thread.currentThread();
+        var previous = thread.getContextClassLoader();
+        thread.setContextClassLoader(type.getClassLoader());
+        try {
+            code.run();
+        } finally {
+            thread.setContextClassLoader(previous);
+        }
+    }
+
+    /** Counts a failure, and logs it unless one of the same activity was logged recently. */
+    void failed(String activity, Throwable failure) {
+        statistics.countError();
+        if (failures.allows(activity)) {
+            LOG.warn("Plugin {} failed to {}", name, activity, failure);
+        }
+    }
+
+    private synchronized LongConsumer counter(String counter) {
+        if (!COUNTER_NAME.matcher(counter).matches()) {
+            throw new IllegalArgumentException("the counter name is '" + LineSanitizer.of(counter, 80)
+                    + "'; allowed: 1 to 64 lowercase letters, digits and underscores");
+        }
+        if (counters.size() == COUNTERS_MAX && !counters.containsKey(counter)) {
+            throw new IllegalArgumentException(
+                    "counter " + counter + " is one too many; allowed: " + COUNTERS_MAX + " counters");
+        }
+        var count = counters.computeIfAbsent(counter, any -> new LongAdder());
+        return amount -> count.add(Math.max(0, amount));
+    }
+
+    private final class Context implements PluginContext {
+        private final int shard;
+        private final InstantSource clock;
+
+        Context(int shard, InstantSource clock) {
+            this.shard = shard;
+            this.clock = clock;
+        }
+
+        @Override
+        public Map<String, String> settings() {
+            return declaration.settings();
+        }
+
+        @Override
+        public Path home() {
+            return home;
+        }
+
+        @Override
+        public int shard() {
+            return shard;
+        }
+
+        @Override
+        public InstantSource clock() {
+            return clock;
+        }
+
+        @Override
+        public System.Logger logger() {
+            return new PluginLogger(LoggerFactory.getLogger(BrokerPlugin.class.getPackageName() + "." + name));
+        }
+
+        @Override
+        public LongConsumer counter(String counter) {
+            return LoadedPlugin.this.counter(counter);
+        }
+    }
+}

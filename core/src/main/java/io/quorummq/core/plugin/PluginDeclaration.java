@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.plugin;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * A {@code <broker-plugin>} element that names a user's class.
+ *
+ * @param isArtemis whether it is an Artemis plugin, which Artemis itself creates and calls
+ */
+public record PluginDeclaration(String className, Map<String, String> settings, boolean isArtemis) {
+    /** Copies the settings. */
+    public PluginDeclaration {
+        settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
+    }
+}

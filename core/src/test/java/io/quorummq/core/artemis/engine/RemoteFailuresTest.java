@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -36,6 +37,7 @@ final class RemoteFailuresTest {
     /** The position of a request's kind, and the kinds that belong to no link. */
     private static final int KIND = 1;
 
+    private static final byte OPEN = 0;
     private static final byte INQUIRE = 5;
     private static final byte COMMIT = 6;
 
@@ -173,6 +175,30 @@ final class RemoteFailuresTest {
         }
 
         assertMoved(false);
+    }
+
+    @Test
+    void messageOfRolledBackBranchIsDeliveredBeforeLaterOnes() throws Exception {
+        try (var connection = shards.shard(0).core()) {
+            var session = move(connection.createSession(Session.SESSION_TRANSACTED));
+            shards.network = (from, to, request, deliver) ->
+                    from == 0 || (request.length < 16 && request[KIND] != INQUIRE) ? deliver.get() : lost();
+            assertThatThrownBy(session::commit).isInstanceOf(JMSException.class);
+        }
+        shards.shard(1).sendTo("far", "later", Duration.ZERO);
+        shards.shard(0).restart();
+        var isLinked = new AtomicBoolean();
+        shards.network = (from, to, request, deliver) -> {
+            isLinked.compareAndSet(false, request[KIND] == OPEN);
+            return isLinked.get() ? deliver.get() : lost();
+        };
+
+        try (var connection = shards.shard(0).core()) {
+            var session = connection.createSession();
+            assertThat(texts(session.createConsumer(session.createQueue("far")), 2))
+                    .last()
+                    .isEqualTo("later");
+        }
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class Branches implements ActiveMQServerResourcePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(Branches.class);
     private static final Duration INQUIRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration SETTLE_MAX = Duration.ofSeconds(2);
     private static final Duration IN_DOUBT_AFTER = Duration.ofSeconds(10);
     private static final Duration POLL_PERIOD = Duration.ofMillis(20);
 
@@ -98,6 +100,20 @@ public final class Branches implements ActiveMQServerResourcePlugin {
         open.values().stream()
                 .filter(branch -> branch.age().compareTo(INQUIRY_DELAY) >= 0)
                 .forEach(Branch::inquire);
+    }
+
+    /**
+     * Ends the branches of a shard that are decided, so that its next consumers get their messages before later ones. The
+     * result completes normally, and soon, even if that shard does not respond.
+     */
+    CompletableFuture<?> settle(int coordinator) {
+        var outcomes = open.values().stream()
+                .filter(branch -> branch.id.coordinator() == coordinator)
+                .map(Branch::ask)
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(outcomes)
+                .orTimeout(SETTLE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(askedAgainLater -> null);
     }
 
     /** Blocks until all branches have ended or the time is up. It is for an engine that is stopping and prepares no more. */
@@ -166,17 +182,28 @@ public final class Branches implements ActiveMQServerResourcePlugin {
             if (isEnding.get() || !isInquiring.compareAndSet(false, true)) {
                 return;
             }
+            BackgroundTasks.whenDone(ask(), (done, failure) -> {
+                if (failure != null) {
+                    LOG.debug("Failed to learn the outcome of branch {}. Will retry.", id, failure);
+                }
+                isInquiring.set(false);
+            });
+        }
+
+        /** Asks the coordinator, and completes when the branch has ended or is known to be undecided. */
+        CompletableFuture<Void> ask() {
             var inquiry = new Packet(Packet.Kind.INQUIRE, context.shard(), id.transaction());
-            BackgroundTasks.whenDone(
-                    context.call(id.coordinator(), inquiry),
-                    (response, failure) -> context.execute(() -> {
-                        if (failure != null) {
-                            LOG.debug("Failed to learn the outcome of branch {}. Will retry.", id, failure);
-                        } else if (response[0] != Decisions.UNDECIDED) {
-                            BackgroundTasks.logFailure(end(response[0] == Decisions.COMMITTED), "ending branch " + id);
-                        }
-                        isInquiring.set(false);
-                    }));
+            return context.call(id.coordinator(), inquiry)
+                    .thenComposeAsync(
+                            response -> {
+                                if (response[0] == Decisions.UNDECIDED || tx.getState() != Transaction.State.PREPARED) {
+                                    return CompletableFuture.completedFuture(null);
+                                }
+                                var ending = end(response[0] == Decisions.COMMITTED);
+                                BackgroundTasks.logFailure(ending, "ending branch " + id);
+                                return ending;
+                            },
+                            context::execute);
         }
 
         /** Returns whether the caller is the one that completes the branch. */

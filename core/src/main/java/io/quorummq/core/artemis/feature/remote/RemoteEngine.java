@@ -191,7 +191,10 @@ public final class RemoteEngine implements EnginePart {
                 .map(OwnerLink::link)
                 .filter(link -> link.id() == packet.id());
         return switch (packet.kind()) {
-            case OPEN -> accept(packet).receive(packet);
+            case OPEN -> {
+                var link = accept(packet);
+                yield branches.settle(packet.source()).thenCompose(settled -> link.receive(packet));
+            }
             case TO_OWNER -> requireKnown(toOwner).receive(packet);
             case TO_PROXY ->
                 requireKnown(shared.links().find(packet.source(), packet.id())).receive(packet);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
 import java.util.Comparator;
@@ -31,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Limits the number and memory of client transactions, both local and XA. */
 public final class TransactionLimiter implements ActiveMQServerMessagePlugin, ActiveMQServerResourcePlugin {
-    /** The index of the transaction property that holds the {@link OpenTransaction}. */
-    private static final int PROPERTY = 1200;
+    private static final int PROPERTY = TransactionProperty.OPEN_TRANSACTION.index();
 
     /**
      * The memory charged for an acknowledgement or a paged message, and for any other message in addition to its

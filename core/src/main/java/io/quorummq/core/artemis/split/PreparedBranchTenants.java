@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -43,8 +44,7 @@ import org.jspecify.annotations.Nullable;
  * durable, so after the engine has stopped, every branch that is prepared in the journal is known here.
  */
 final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, ActiveMQServerMessagePlugin {
-    /** The index of the transaction property that holds the branch. Artemis numbers its own properties from 1. */
-    private static final int BRANCH = 1101;
+    private static final int BRANCH = TransactionProperty.SPLIT_BRANCH.index();
 
     /** Covers the time until a login's move or a split has closed the connections. */
     private static final Duration DEPARTURE_MAX = Duration.ofSeconds(10);

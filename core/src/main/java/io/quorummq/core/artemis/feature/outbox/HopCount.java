@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class HopCount {
     private static final int HOPS_MAX = 16;
 
-    /** The index of the transaction property. Artemis numbers its own properties from 1. */
-    private static final int PROPERTY = 1111;
+    private static final int PROPERTY = TransactionProperty.HOP_COUNT.index();
 
     private HopCount() {}
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.util.ArrayList;
@@ -34,8 +35,7 @@ import org.slf4j.LoggerFactory;
 final class RemoteAcks extends TransactionOperationAbstract {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteAcks.class);
 
-    /** The index of the transaction property. Artemis numbers its own properties from 1. */
-    private static final int PROPERTY = 1120;
+    private static final int PROPERTY = TransactionProperty.REMOTE_ACKS.index();
 
     private final RemoteContext context;
     private final Decisions decisions;

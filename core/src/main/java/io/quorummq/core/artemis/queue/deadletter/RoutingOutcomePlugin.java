@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.deadletter;
 
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.postoffice.Binding;
@@ -12,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells whether a message has reached any queue. Artemis reports one that an exclusive divert has taken as unroutable. */
 public final class RoutingOutcomePlugin implements ActiveMQServerMessagePlugin {
-    /** The index of the transaction property for the outcome. Artemis numbers its own properties from 1. */
-    private static final int IS_STORED = 1110;
+    private static final int IS_STORED = TransactionProperty.IS_STORED.index();
 
     /**
      * Routes a message in the context's transaction, and returns whether a queue has taken it or a copy of it.

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.plugin;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -33,10 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the hooks of Artemis, which run before a change is durable, into events that follow its commit. */
 final class EventSource implements ActiveMQServerMessagePlugin, ActiveMQServerQueuePlugin {
-    /** The indexes of transaction properties. Artemis numbers its own from 1. */
-    private static final int IS_POSTPONED = 1120;
+    private static final int IS_POSTPONED = TransactionProperty.IS_POSTPONED.index();
 
-    private static final int DEAD_LETTER_SOURCE = 1121;
+    private static final int DEAD_LETTER_SOURCE = TransactionProperty.DEAD_LETTER_SOURCE.index();
     private static final int ID_LENGTH_MAX = 256;
 
     private final ActiveMQServer server;

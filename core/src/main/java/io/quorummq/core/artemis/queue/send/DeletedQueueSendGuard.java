@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.queue.GateQueue;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,10 +26,7 @@ import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract
  * stores nothing in any queue.
  */
 public final class DeletedQueueSendGuard implements ActiveMQServerMessagePlugin {
-    /**
-     * The index of the transaction property that holds the {@link TargetQueues}. Artemis numbers its own properties from 1.
-     */
-    private static final int PROPERTY = 1000;
+    private static final int PROPERTY = TransactionProperty.TARGET_QUEUES.index();
 
     @Override
     public void beforeSend(

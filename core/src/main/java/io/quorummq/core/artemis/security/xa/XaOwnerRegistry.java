@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.security.xa;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.tenant.TenantName;
 import java.util.HexFormat;
@@ -28,11 +29,7 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(XaOwnerRegistry.class);
     private static final HexFormat HEX = HexFormat.of();
 
-    /**
-     * The index of the transaction property that holds the tenant that started the branch. Artemis numbers its own
-     * properties from 1.
-     */
-    private static final int TENANT = 1100;
+    private static final int TENANT = TransactionProperty.XA_TENANT.index();
 
     private final CredentialSecurityManager security;
     private final SimpleString managementAddress;

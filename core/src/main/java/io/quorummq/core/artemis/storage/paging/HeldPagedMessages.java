@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.paging;
 
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -22,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * that are already in progress.
  */
 public final class HeldPagedMessages {
-    /** The transaction property that holds the {@link Addresses} of a transaction. */
-    private static final int ADDRESSES_PROPERTY = 1300;
+    private static final int ADDRESSES_PROPERTY = TransactionProperty.PAGED_ADDRESSES.index();
 
     private final PagingStore store;
 

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.extension;
+
+/** The properties that the engine attaches to Artemis' transactions. They are listed here so that no two share an index. */
+public enum TransactionProperty {
+    TARGET_QUEUES,
+    OPEN_TRANSACTION,
+    PAGED_ADDRESSES,
+    XA_TENANT,
+    SPLIT_BRANCH,
+    IS_STORED,
+    HOP_COUNT,
+    REMOTE_ACKS,
+    IS_POSTPONED,
+    DEAD_LETTER_SOURCE;
+
+    /** Artemis numbers its own properties from 1. */
+    private static final int FIRST_INDEX = 1100;
+
+    /** Returns the index, which is never stored. */
+    @SuppressWarnings("EnumOrdinal")
+    public int index() {
+        return FIRST_INDEX + ordinal();
+    }
+}

@@ -21,6 +21,8 @@ public final class BackupPlugin extends PluginSettings {
                 "start-time",
                 "${quorummq.backup.start.time:}",
                 "keep",
-                "${quorummq.backup.keep:7}");
+                "${quorummq.backup.keep:7}",
+                "archive-seconds",
+                "${quorummq.backup.archive.seconds:0}");
     }
 }

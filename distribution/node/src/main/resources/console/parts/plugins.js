@@ -7,7 +7,11 @@ import { Card } from "./blocks.js";
 import { Table } from "./table.js";
 
 /** The calls of an Artemis plugin are not counted. */
-const counted = (title, cell) => ({ title, cell: (row) => (row.type === "artemis" ? NONE : cell(row)), look: "figure" });
+const counted = (title, cell) => ({
+  title,
+  cell: (row) => (row.type === "artemis" ? NONE : cell(row)),
+  look: "figure",
+});
 
 const COLUMNS = [
   { title: "Plugin", cell: (row) => html`<span title=${row.className}>${row.name}</span>`, look: "name" },

@@ -58,6 +58,8 @@ final class MainTest {
                         "config",
                         "backup",
                         "restore",
+                        "standby",
+                        "plugins",
                         "import",
                         "bench",
                         "torture",

@@ -409,7 +409,13 @@ public final class ClusterCommand implements Runnable {
     }
 
     private void warnIfNeededForMajority(ClusterConnector.Session session, String label) {
-        for (var shard : session.client().call(AdminCommands.status(false)).shards()) {
+        ClusterStatus status;
+        try {
+            status = session.client().call(AdminCommands.status(false));
+        } catch (ClusterException unavailable) {
+            return; // The removal itself reports a cluster that does not respond.
+        }
+        for (var shard : status.shards()) {
             if (!shard.shard().equals("0")
                     && shard.leader() == null
                     && shard.replica(label).isPresent()) {

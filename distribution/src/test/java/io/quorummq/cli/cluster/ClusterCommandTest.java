@@ -258,6 +258,7 @@ final class ClusterCommandTest {
         assertThat(run("cluster", "remove", "n2")).isZero();
 
         assertThat(nodes.requests())
+                .filteredOn(request -> !request.command().equals("status"))
                 .containsExactly(
                         new ClusterRequest("transfer", Map.of("node", "n2")),
                         new ClusterRequest("remove", Map.of("node", "n2")));

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that the public classes have exactly the constructors and methods that were released in 0.2.0. */
+/** Verifies that the public classes keep their released constructors and methods, and gain none by accident. */
 final class PublicApiTest {
     @Test
     void extension() {
@@ -42,6 +42,7 @@ final class PublicApiTest {
         assertMembers(QuorumMqBroker.class, """
                 new()
                 QuorumMqBroker withBrokerXml(UnaryOperator)
+                QuorumMqBroker withPlugin(Class, Map)
                 void advance(Duration)
                 Clock clock()
                 void stop()
@@ -55,6 +56,7 @@ final class PublicApiTest {
         assertMembers(QuorumMqCluster.class, """
                 new()
                 QuorumMqCluster withBrokerXml(UnaryOperator)
+                QuorumMqCluster withPlugin(Class, Map)
                 List nodes()
                 ClusterNode leader()
                 void kill(ClusterNode)

@@ -62,7 +62,7 @@ final class MessagePolicyIT {
                                 + "<permission type='createDurableQueue' roles='shop'/></security-setting></security-settings>$0");
         cluster.start("n1");
         senders = new Senders(cluster, ShardedCluster.OPERATOR);
-        for (var queue : List.of("here", "there", "halves", "queries")) {
+        for (var queue : List.of("here", "there", "half-messages", "queries")) {
             senders.call(
                     "CreateQueue",
                     Map.of(
@@ -71,7 +71,7 @@ final class MessagePolicyIT {
                             "maxMsgSize",
                             "1048576",
                             "transaction",
-                            queue.equals("halves") ? "1" : "0"));
+                            queue.equals("half-messages") ? "1" : "0"));
         }
         SpreadTenant.splitOff(cluster, "default", "there");
         senders.call("CreateTopic", Map.of("topicName", Senders.TOPIC));
@@ -131,7 +131,7 @@ final class MessagePolicyIT {
 
         assertThat(outcome.exitCode()).as(outcome.err()).isZero();
         var received = new ArrayList<String>();
-        for (var queue : List.of("here", "halves", "there")) {
+        for (var queue : List.of("here", "half-messages", "there")) {
             var count = ways.stream()
                     .filter(way -> way.queue.equals(queue))
                     .mapToInt(way -> way == Way.BATCHED ? 2 : 1)

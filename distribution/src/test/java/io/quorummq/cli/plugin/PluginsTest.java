@@ -305,7 +305,7 @@ final class PluginsTest {
             cluster.start("n1");
             var api = new Senders(cluster, ShardedCluster.OPERATOR);
             api.call("CreateQueue", Map.of("queueName", "here"));
-            api.call("CreateQueue", Map.of("queueName", "halves", "transaction", "1"));
+            api.call("CreateQueue", Map.of("queueName", "half-messages", "transaction", "1"));
             api.call("CreateTopic", Map.of("topicName", Senders.TOPIC));
             api.call(
                     "Subscribe",

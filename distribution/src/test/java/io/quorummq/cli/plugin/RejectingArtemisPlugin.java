@@ -13,7 +13,7 @@ public final class RejectingArtemisPlugin implements ActiveMQServerPlugin {
     @Override
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates)
             throws ActiveMQException {
-        if (Set.of("here", "halves", Senders.TOPIC).contains(message.getAddress())) {
+        if (Set.of("here", "half-messages", Senders.TOPIC).contains(message.getAddress())) {
             throw new ActiveMQIllegalStateException("the property schema is missing");
         }
     }

@@ -53,7 +53,7 @@ record Senders(ShardedCluster cluster, Credential login) {
         TRANSACTED("here"),
         DELAYED("here"),
         LARGE("here"),
-        HALF("halves"),
+        HALF("half-messages"),
         PUBLISHED("there"),
         TO_OTHER_SHARD("there");
 

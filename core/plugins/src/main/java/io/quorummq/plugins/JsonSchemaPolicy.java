@@ -37,6 +37,9 @@ public final class JsonSchemaPolicy implements MessagePolicy {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
+    /** Java would fetch a file URL that has a host over FTP. The validator reads json-schema.org from its own jar. */
+    private static final String LOCAL_LOCATION = "(file:(/|///)|classpath:/?)[^/].*|https?://json-schema\\.org/.*";
+
     private final List<Rule> rules = new ArrayList<>();
 
     private record Rule(String key, Schema schema) {
@@ -68,8 +71,7 @@ public final class JsonSchemaPolicy implements MessagePolicy {
         var registry = SchemaRegistry.withDefaultDialect(
                 SpecificationVersion.DRAFT_2020_12,
                 builder -> builder.schemaLoader(loader -> loader.fetchRemoteResources()
-                        .allow(iri -> iri.toString()
-                                .matches("(file|classpath):/?(//)?[^/].*|https?://json-schema\\.org/.*"))));
+                        .allow(iri -> iri.toString().matches(LOCAL_LOCATION))));
         var json = JSON.readTree(Files.readAllBytes(file));
         if (!json.isObject() && !json.isBoolean()) {
             throw new IllegalArgumentException("it is not a JSON object");

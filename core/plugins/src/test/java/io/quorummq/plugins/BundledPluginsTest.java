@@ -86,6 +86,16 @@ final class BundledPluginsTest {
                 .hasMessageNotContaining("refused");
     }
 
+    /** Java reads from localhost like a file, but would use FTP for any other host. */
+    @Test
+    void fileUrlWithAHostIsNotRead() throws IOException {
+        var other = Files.writeString(home.resolve("any.json"), "true").toUri().getRawPath();
+        Files.writeString(home.resolve("order.json"), "{\"$ref\": \"file://localhost" + other + "\"}");
+
+        assertThatThrownBy(() -> configured(new JsonSchemaPolicy(), Map.of("orders", "order.json")))
+                .hasMessageContaining("is not allowed to be loaded");
+    }
+
     @Test
     void bodyInUtf16IsNotJson() throws Exception {
         Files.writeString(home.resolve("any.json"), "true");

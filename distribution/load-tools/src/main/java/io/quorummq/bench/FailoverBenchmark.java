@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -43,32 +44,49 @@ final class FailoverBenchmark {
 
     FailoverReport run() throws Exception {
         var empty = withoutData();
+        var idle = settings.idleQueues() == 0 ? List.<FailoverReport.IdleQueues>of() : withIdleQueues();
         return new FailoverReport(
                 empty,
-                settings.idleQueues() == 0 ? Optional.empty() : Optional.of(withIdleQueues("")),
-                settings.plugin().isEmpty() ? Optional.empty() : Optional.of(withIdleQueues(settings.plugin())),
+                idle.stream().findFirst(),
+                idle.stream().skip(1).findFirst(),
                 settings.messages() == 0 ? Optional.empty() : Optional.of(withBacklog()));
     }
 
     private FailoverReport.Failovers withoutData() throws Exception {
         try (var cluster = start("empty", "")) {
-            return killLeaders(cluster, null);
+            return killLeaders(List.of(cluster), null).get(0);
         }
     }
 
-    private FailoverReport.IdleQueues withIdleQueues(String plugin) throws Exception {
-        try (var cluster = start(plugin.isEmpty() ? "idle queues" : "with plugin", plugin)) {
-            var queues = new ManyQueues(settings.idleQueues());
+    /** Returns the result without a plugin, followed by that with the plugin if there is one. */
+    private List<FailoverReport.IdleQueues> withIdleQueues() throws Exception {
+        try (var plain = start("idle queues", "")) {
+            if (settings.plugin().isEmpty()) {
+                return withIdleQueues(List.of(plain));
+            }
+            try (var withPlugin = start("with plugin", settings.plugin())) {
+                return withIdleQueues(List.of(plain, withPlugin));
+            }
+        }
+    }
+
+    private List<FailoverReport.IdleQueues> withIdleQueues(List<LocalCluster> clusters) throws Exception {
+        var queues = new ManyQueues(settings.idleQueues());
+        for (var cluster : clusters) {
             try (var cmq = cluster.cmq(cluster.awaitLeader(WAIT_MAX))) {
                 queues.create(cmq, progress);
             }
-            var failovers = killLeaders(cluster, null);
-            progress.accept("listing the queues");
+        }
+        var failovers = killLeaders(clusters, null);
+        progress.accept("listing the queues");
+        for (var cluster : clusters) {
             try (var cmq = cluster.cmq(cluster.awaitLeader(WAIT_MAX))) {
                 queues.requireListed(cmq);
             }
-            return new FailoverReport.IdleQueues(settings.idleQueues(), failovers);
         }
+        return failovers.stream()
+                .map(ofCluster -> new FailoverReport.IdleQueues(settings.idleQueues(), ofCluster))
+                .toList();
     }
 
     private FailoverReport.Backlog withBacklog() throws Exception {
@@ -77,7 +95,7 @@ final class FailoverBenchmark {
             var backlog = new BenchBacklog(
                     cluster, login, settings.queues(), settings.messageBytes(), clock, random, progress);
             backlog.fill(settings.messages());
-            var failovers = killLeaders(cluster, backlog);
+            var failovers = killLeaders(List.of(cluster), backlog).get(0);
             return new FailoverReport.Backlog(failovers, backlog.drain());
         }
     }
@@ -98,40 +116,61 @@ final class FailoverBenchmark {
         });
     }
 
-    /** Leaves the last leader dead, because the checks that follow need only two nodes. */
-    private FailoverReport.Failovers killLeaders(LocalCluster cluster, @Nullable BenchBacklog backlog)
+    /**
+     * Kills the leaders of the clusters in turns, so that a change in the machine's speed affects all alike. Leaves the last
+     * leaders dead, because the checks that follow need only two nodes.
+     */
+    private List<FailoverReport.Failovers> killLeaders(List<LocalCluster> clusters, @Nullable BenchBacklog backlog)
             throws Exception {
-        var heapBytes = new JavaHeap(cluster.awaitLeader(WAIT_MAX).pid()).liveBytes();
-        var outages = new ArrayList<Duration>();
-        var deliveries = new ArrayList<Duration>();
+        var results = new ArrayList<FailoverReport.Failovers>();
+        for (var cluster : clusters) {
+            results.add(new FailoverReport.Failovers(
+                    List.of(),
+                    List.of(),
+                    new JavaHeap(cluster.awaitLeader(WAIT_MAX).pid()).liveBytes()));
+        }
         for (var kill = 1; kill <= settings.kills(); kill++) {
-            cluster.startAll();
-            cluster.awaitHealthy(WAIT_MAX);
-            var queue = backlog == null ? "" : backlog.fullestQueue();
-            settle(cluster);
-            var leader = cluster.awaitLeader(WAIT_MAX);
-            var survivors = new ArrayList<>(cluster.nodes());
-            survivors.remove(leader);
-            try (var probe = new SendProbe(cluster, survivors, cluster.access().credential())) {
-                probe.awaitService(WAIT_MAX);
-                if (!leader.isLeader()) {
-                    throw new IOException(leader + " stopped responding as the leader before it was killed;"
-                            + " use an idle machine or a longer --election-timeout");
+            for (var turn = 0; turn < clusters.size(); turn++) {
+                if (clusters.size() > 1) {
+                    progress.accept(turn == 0 ? "without the plugin" : "with the plugin");
                 }
-                probe.reset();
-                var killed = System.nanoTime();
-                leader.kill();
-                if (backlog != null) {
-                    deliveries.add(Duration.ofNanos(backlog.takeOne(survivors.get(0), queue) - killed));
-                }
-                probe.awaitService(WAIT_MAX);
-                var outage = probe.longestGap();
-                outages.add(outage);
-                progress.accept("kill %d of %d (%s): outage of %d ms"
-                        .formatted(kill, settings.kills(), leader, outage.toMillis()));
+                results.set(turn, killLeader(clusters.get(turn), backlog, results.get(turn)));
             }
         }
-        return new FailoverReport.Failovers(outages, deliveries, heapBytes);
+        return results;
+    }
+
+    /** Returns the earlier measurements of the cluster with those of one more kill. */
+    private FailoverReport.Failovers killLeader(
+            LocalCluster cluster, @Nullable BenchBacklog backlog, FailoverReport.Failovers earlier) throws Exception {
+        var outages = new ArrayList<>(earlier.outages());
+        var deliveries = new ArrayList<>(earlier.deliveries());
+        cluster.startAll();
+        cluster.awaitHealthy(WAIT_MAX);
+        var queue = backlog == null ? "" : backlog.fullestQueue();
+        settle(cluster);
+        var leader = cluster.awaitLeader(WAIT_MAX);
+        var survivors = new ArrayList<>(cluster.nodes());
+        survivors.remove(leader);
+        try (var probe = new SendProbe(cluster, survivors, cluster.access().credential())) {
+            probe.awaitService(WAIT_MAX);
+            if (!leader.isLeader()) {
+                throw new IOException(leader + " stopped responding as the leader before it was killed;"
+                        + " use an idle machine or a longer --election-timeout");
+            }
+            probe.reset();
+            var killed = System.nanoTime();
+            leader.kill();
+            if (backlog != null) {
+                deliveries.add(Duration.ofNanos(backlog.takeOne(survivors.get(0), queue) - killed));
+            }
+            probe.awaitService(WAIT_MAX);
+            var outage = probe.longestGap();
+            outages.add(outage);
+            progress.accept("kill %d of %d (%s): outage of %d ms"
+                    .formatted(outages.size(), settings.kills(), leader, outage.toMillis()));
+        }
+        return new FailoverReport.Failovers(outages, deliveries, earlier.heapBytes());
     }
 
     /** A node that is still in its warm-up would take longer to become the leader, whatever it stores. */

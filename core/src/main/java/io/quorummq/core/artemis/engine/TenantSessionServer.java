@@ -18,6 +18,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.management.impl.ManagementRemotingConnection;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.security.SecurityStore;
@@ -86,7 +87,8 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
             }
             throw failed;
         }
-        if (connection != null) {
+        // The connection of a management operation is never closed, so it would be counted for good.
+        if (connection != null && !(connection instanceof ManagementRemotingConnection)) {
             admission.connect(CredentialSecurityManager.idOf(username, password, connection), connection);
             admission.limits().logIn(connection);
         }

@@ -172,7 +172,10 @@ public final class ConnectionUsage {
     }
 
     private void close() {
-        connection.getTransportConnection().forceClose();
+        var transport = connection.getTransportConnection();
+        if (transport != null) {
+            transport.forceClose();
+        }
     }
 
     public RemotingConnection connection() {

@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttVersion;
 import io.netty.util.AttributeKey;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Reports an exceeded limit to STOMP and MQTT clients and closes their connection. Artemis would send a generic error. */
 final class ErrorFrames {
@@ -25,10 +26,11 @@ final class ErrorFrames {
     private ErrorFrames() {}
 
     /**
-     * Returns whether the protocol is MQTT. Artemis appends the version to the protocol name of an MQTT 5 connection.
+     * Returns whether the protocol is MQTT. Artemis appends the version to the protocol name of an MQTT 5 connection. The
+     * connection of a management operation has no protocol.
      */
-    static boolean isMqtt(String protocol) {
-        return protocol.startsWith("MQTT");
+    static boolean isMqtt(@Nullable String protocol) {
+        return protocol != null && protocol.startsWith("MQTT");
     }
 
     /** Sends the error to a STOMP or MQTT client and closes the connection. Does nothing for other protocols. */

@@ -449,7 +449,9 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     }
 
     private static boolean isMqtt(@Nullable RemotingConnection connection) {
-        return connection != null && connection.getProtocolName().startsWith("MQTT");
+        // The connection of a management operation has no protocol.
+        return connection != null
+                && String.valueOf(connection.getProtocolName()).startsWith("MQTT");
     }
 
     private @Nullable Subject rejectLogin(

@@ -24,6 +24,9 @@ final class MisroutedConnectionCloser {
 
     static void close(RemotingConnection connection) {
         var transport = connection.getTransportConnection();
+        if (transport == null) {
+            return; // The connection of a management operation.
+        }
         if (connection instanceof CoreRemotingConnection core) {
             // A core client that is restoring its sessions overlooks a close, and would wait for its call timeout.
             core.getChannel(ChannelImpl.CHANNEL_ID.SESSION.id, -1)

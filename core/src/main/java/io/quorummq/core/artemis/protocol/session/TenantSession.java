@@ -151,7 +151,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     /** Returns the access to the names of other shards, unless this session can use only its own shard. */
     public Optional<RemoteNames> remote() {
-        return otherShards.namesOf(this);
+        // The connection of a management operation has no transport, and would never release its use of another shard.
+        return getRemotingConnection().getTransportConnection() == null ? Optional.empty() : otherShards.namesOf(this);
     }
 
     /** Returns that access if another shard has a visible address, or names that it matches. */

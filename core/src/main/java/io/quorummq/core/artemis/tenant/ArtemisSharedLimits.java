@@ -27,7 +27,10 @@ record ArtemisSharedLimits(TenantEngine engine, TenantOwnership ownership) imple
 
     private UsageReport reportOf(TenantUsage usage) {
         var tenant = usage.tenant();
-        var resources = engine.resourcesOf(tenant.name());
+        // Loading all idle queues for a count that nobody needs would prolong a failover.
+        var resources = tenant.limit(Quota.QUEUES) == Quota.NONE
+                ? engine.loadedResourcesOf(tenant.name())
+                : engine.resourcesOf(tenant.name());
         var used = new EnumMap<Quota, Long>(Quota.class);
         used.put(Quota.QUEUES, resources.queues());
         used.put(Quota.TOPICS, resources.topics());

@@ -221,6 +221,11 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
 
     TenantResources resourcesOf(TenantName name) {
         loadAllQueues();
+        return loadedResourcesOf(name);
+    }
+
+    /** Works like {@link #resourcesOf}, but the number of queues may omit idle ones that are not loaded yet. */
+    TenantResources loadedResourcesOf(TenantName name) {
         return census.of(name);
     }
 

@@ -11,12 +11,15 @@ import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.TenantName;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -103,6 +106,22 @@ final class DeferredQueuesTest {
             assertThat(engine.used(ResourceLimit.QUEUES)).isEqualTo(used);
             assertThat(engine.broker().queues()).hasSizeGreaterThanOrEqualTo(IDLE.size());
             assertThat(engine.used(ResourceLimit.QUEUES)).isEqualTo(used);
+        }
+    }
+
+    @Test
+    void spreadTenantLoadsItsQueuesOnlyToShareALimitOnThem() throws Exception {
+        try (var shards = LinkedShards.start(home, TestEngine::inMemory, "zz")) {
+            var engine = withIdleQueues(shards.shard(0));
+            restartWithoutBackgroundLoading(engine);
+            var tenants = engine.broker().tenants().orElseThrow();
+
+            assertThat(tenants.sharedLimits().sample()).hasSize(1);
+            assertThat(loaded(engine)).doesNotContainAnyElementsOf(IDLE);
+
+            TestEngine.now(tenants.limit(TenantName.DEFAULT, Map.of(Quota.QUEUES, 100L)));
+            assertThat(tenants.sharedLimits().sample().get(0).used().get(Quota.QUEUES))
+                    .isGreaterThanOrEqualTo(IDLE.size());
         }
     }
 

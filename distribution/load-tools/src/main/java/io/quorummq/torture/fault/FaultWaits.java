@@ -3,10 +3,13 @@ package io.quorummq.torture.fault;
 
 import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.probe.SendProbe;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Helpers with which faults wait for conditions. */
@@ -63,5 +66,19 @@ final class FaultWaits {
     /** A condition to wait for. */
     interface Condition {
         boolean holds() throws Exception;
+    }
+
+    /** Waits until every producer of the probes has had a send confirmed. */
+    static void awaitProbes(FaultContext ground, Collection<SendProbe> probes) throws InterruptedException {
+        for (var probe : probes) {
+            ground.awaitRecovery(WHOLE_MAX, max -> {
+                try {
+                    probe.awaitService(max);
+                    return Optional.empty();
+                } catch (TimeoutException e) {
+                    return Optional.of(String.valueOf(e.getMessage()));
+                }
+            });
+        }
     }
 }

@@ -5,12 +5,10 @@ import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.probe.SendProbe;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeoutException;
 
 /**
  * A fault that kills the leader of one shard and measures whether that interrupts the shards that other nodes lead. The load cannot show this, because some of its connections go through the killed node.
@@ -59,13 +57,13 @@ final class KillShardLeaderFault implements Fault {
             for (var shard : shardsLedElsewhere(ground, victim)) {
                 probes.put(shard, new SendProbe(ground.cluster(), survivors, ground.loginOn(shard)));
             }
-            awaitService(ground, probes.values());
+            FaultWaits.awaitProbes(ground, probes.values());
             probes.values().forEach(SendProbe::reset);
             ground.note(victim.label());
             ground.markDisruption();
             victim.kill();
             ground.awaitService();
-            awaitService(ground, probes.values());
+            FaultWaits.awaitProbes(ground, probes.values());
             probes.forEach((shard, probe) -> record(ground, shard, probe));
         } finally {
             probes.values().forEach(SendProbe::close);
@@ -98,19 +96,6 @@ final class KillShardLeaderFault implements Fault {
         ground.markDisruption();
         ground.awaitService();
         return List.of(moved);
-    }
-
-    private static void awaitService(FaultContext ground, Collection<SendProbe> probes) throws InterruptedException {
-        for (var probe : probes) {
-            ground.awaitRecovery(FaultWaits.WHOLE_MAX, max -> {
-                try {
-                    probe.awaitService(max);
-                    return Optional.empty();
-                } catch (TimeoutException e) {
-                    return Optional.of(String.valueOf(e.getMessage()));
-                }
-            });
-        }
     }
 
     private void record(FaultContext ground, int shard, SendProbe probe) {

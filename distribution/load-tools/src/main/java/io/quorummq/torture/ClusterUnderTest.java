@@ -8,6 +8,7 @@ import io.quorummq.localcluster.LocalNode;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultContext;
 import io.quorummq.torture.fault.FaultFailure;
+import io.quorummq.torture.fault.NodeOutages;
 import io.quorummq.torture.fault.SpreadTarget;
 import io.quorummq.torture.fault.TemporaryClients;
 import io.quorummq.torture.load.TortureLoad;
@@ -28,6 +29,8 @@ final class ClusterUnderTest implements FaultContext {
     private final Workloads workloads;
     private final RandomGenerator random;
     private final boolean allowsLongOutages;
+    private final boolean measuresNodeOutages;
+    private final NodeOutages nodeOutages = new NodeOutages();
     private final Consumer<String> notes;
     private final LongSupplier nanoTime;
     private final Poller poller = Poller.SYSTEM;
@@ -46,6 +49,7 @@ final class ClusterUnderTest implements FaultContext {
         this.workloads = workloads;
         this.random = new Random(settings.seed());
         this.allowsLongOutages = settings.allowsLongOutages();
+        this.measuresNodeOutages = settings.measuresNodeOutages();
         this.brokenAt = nanoTime.getAsLong();
         this.notes = notes;
         this.nanoTime = nanoTime;
@@ -65,7 +69,11 @@ final class ClusterUnderTest implements FaultContext {
             note("shard " + shard);
         }
         var before = workloads.sum(TortureLoad::acknowledged);
-        next.inject(this);
+        if (measuresNodeOutages) {
+            nodeOutages.measure(next, this);
+        } else {
+            next.inject(this);
+        }
         awaitHealthy();
         // Requests that were served before the fault was fully repaired do not prove recovery.
         brokenAt = nanoTime.getAsLong();
@@ -263,6 +271,10 @@ final class ClusterUnderTest implements FaultContext {
             throw new FaultFailure(outage);
         }
         reportLimitViolation(outage);
+    }
+
+    NodeOutages nodeOutages() {
+        return nodeOutages;
     }
 
     /** Returns whether any fault has reported a limit violation that fails the run. */

@@ -133,6 +133,11 @@ public final class TortureCommand implements Callable<Integer> {
     private boolean allowsLongOutages;
 
     @Option(
+            names = "--node-outages",
+            description = "Also report the outage of each node, measured by a CMQ and an AMQP producer that stay on it")
+    private boolean measuresNodeOutages;
+
+    @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "400",
@@ -230,6 +235,9 @@ public final class TortureCommand implements Callable<Integer> {
         requireCommonOptions();
         int shardCount = Objects.requireNonNullElse(shards, 2);
         require("--shards", shardCount, 1, StandbyTorture.SHARDS_MAX);
+        if (measuresNodeOutages) {
+            throw invalidOption("--node-outages", "not with --standby");
+        }
         if (nodes != NODES_MIN || spread || pairs) {
             throw invalidOption("--standby", "not with --nodes, --spread or --pairs");
         }
@@ -292,6 +300,7 @@ public final class TortureCommand implements Callable<Integer> {
                 rounds,
                 pairs,
                 allowsLongOutages,
+                measuresNodeOutages,
                 rate,
                 outlets,
                 messageSize,

@@ -185,6 +185,7 @@ public final class TortureRun {
                     out,
                     OutageTracker.rowsOf(
                             workloads.loads().stream().map(TortureLoad::outages).toList()));
+            ground.nodeOutages().print(out);
             print(connections.toString());
             settings.faults().forEach(fault -> fault.summary().ifPresent(line -> print(fault.name() + ": " + line)));
             if (isWhole) {

@@ -20,6 +20,7 @@ import java.util.List;
  * @param rounds how often each fault is injected, if no time is given
  * @param pairs whether every third injection combines two faults
  * @param allowsLongOutages whether an outage or slowdown beyond its limit is only reported
+ * @param measuresNodeOutages whether additional producers measure the outage of each node
  * @param messagesPerSecond the total send rate across all protocols
  * @param outlets the kinds of destinations to send to
  * @param bodyLength the size of each message, in bytes
@@ -38,6 +39,7 @@ record TortureSettings(
         int rounds,
         boolean pairs,
         boolean allowsLongOutages,
+        boolean measuresNodeOutages,
         int messagesPerSecond,
         LoadDestinationKind outlets,
         int bodyLength,

@@ -55,6 +55,7 @@ final class TortureSettingsTest {
                 rounds,
                 false,
                 false,
+                false,
                 rate,
                 LoadDestinationKind.ALL,
                 BODY_BYTES,

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One page of results from a CMQ list action.
@@ -18,6 +19,11 @@ public record Page<T>(int total, List<T> items) {
     /** Copies the list. */
     public Page {
         items = List.copyOf(items);
+    }
+
+    /** Returns the same page with converted items. */
+    public <R> Page<R> map(Function<T, R> converter) {
+        return new Page<>(total, items.stream().map(converter).toList());
     }
 
     /** Returns the items whose keys follow the given one, sorted by key. */
@@ -84,12 +90,40 @@ public record Page<T>(int total, List<T> items) {
 
         /** Filters the complete list and returns the requested page. */
         public <T> Page<T> of(List<T> all, Function<T, String> name) {
+            return pageOf(matches(all, name), name);
+        }
+
+        /** Works like {@link #of(List, Function)}, but reads and filters the list only if the cache lacks the result. */
+        public <T> Page<T> of(ListCache cache, Supplier<List<T>> all, Function<T, String> name) {
+            return pageOf(cache.get(List.of(searchWord, after.isPresent()), () -> matches(all.get(), name)), name);
+        }
+
+        private <T> List<T> matches(List<T> all, Function<T, String> name) {
             var word = searchWord.toLowerCase(Locale.ROOT);
-            var matches = after.map(key -> following(key, all, name)).orElse(all).stream()
-                    .filter(one -> name.apply(one).toLowerCase(Locale.ROOT).contains(word))
-                    .toList();
+            var matches = all.stream()
+                    .filter(one -> name.apply(one).toLowerCase(Locale.ROOT).contains(word));
+            return (after.isPresent() ? matches.sorted(Comparator.comparing(name)) : matches).toList();
+        }
+
+        private <T> Page<T> pageOf(List<T> matches, Function<T, String> name) {
+            var rest = matches.subList(
+                    after.map(key -> firstAfter(key, matches, name)).orElse(0), matches.size());
             return new Page<>(
-                    matches.size(), window.orElse(new Window(offset, limit)).of(matches));
+                    rest.size(), window.orElse(new Window(offset, limit)).of(rest));
+        }
+
+        private static <T> int firstAfter(String key, List<T> sorted, Function<T, String> name) {
+            var low = 0;
+            var high = sorted.size();
+            while (low < high) {
+                var middle = (low + high) >>> 1;
+                if (name.apply(sorted.get(middle)).compareTo(key) > 0) {
+                    high = middle;
+                } else {
+                    low = middle + 1;
+                }
+            }
+            return low;
         }
     }
 }

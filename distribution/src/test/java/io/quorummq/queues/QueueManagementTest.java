@@ -125,6 +125,20 @@ final class QueueManagementTest {
     }
 
     @Test
+    void repeatedListShowsPresentCountsAndQueues() {
+        var line = "DescribeQueues searchWord=relisted";
+        call("DeclareQueue queueName=relisted-b");
+        assertThat(list(line, "queueList")).extracting("paused").containsExactly(0);
+
+        call("PauseQueue queueName=relisted-b");
+        assertThat(list(line, "queueList")).extracting("paused").containsExactly(1);
+
+        call("DeclareQueue queueName=relisted-a");
+        assertThat(list(line, "queueList")).extracting("queueName").containsExactly("relisted-a", "relisted-b");
+        assertThat(new RequestLine(line).sendWith(support).objects("queueList")).isEmpty();
+    }
+
+    @Test
     void redriveReachesOnlyOriginalSubscriberAndNeedsSendPermission() {
         call("DeclareQueue queueName=bystander kind=subscription address=com.news");
         try (var jms = jms()) {

@@ -16,6 +16,11 @@ public interface Inventory {
     /** Returns the queues ordered by name, excluding the broker's internal queues. */
     List<QueueSummary> queues();
 
+    /** Returns those of the {@link #queues} that have exactly this name. A tenant's name can stand for two queues. */
+    default List<QueueSummary> queuesNamed(String name) {
+        return queues().stream().filter(queue -> queue.name().equals(name)).toList();
+    }
+
     /** Returns the topics ordered by name. */
     List<TopicSummary> topics();
 

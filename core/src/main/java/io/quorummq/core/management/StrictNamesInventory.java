@@ -16,7 +16,16 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
 
     @Override
     public List<QueueSummary> queues() {
-        return all.queues().stream()
+        return withoutExtendedIds(all.queues());
+    }
+
+    @Override
+    public List<QueueSummary> queuesNamed(String name) {
+        return withoutExtendedIds(all.queuesNamed(name));
+    }
+
+    private static List<QueueSummary> withoutExtendedIds(List<QueueSummary> queues) {
+        return queues.stream()
                 .map(queue -> NameRules.isCmqName(queue.name())
                         ? queue
                         : new QueueSummary(

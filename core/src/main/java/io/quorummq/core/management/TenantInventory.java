@@ -7,6 +7,7 @@ import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.Inventory.TopicSummary;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A tenant's view of the inventory, which uses the tenant's own names instead of addresses. */
 public record TenantInventory(Inventory byAddress, TenantName tenant) implements Inventory {
@@ -17,15 +18,28 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
 
     @Override
     public List<QueueSummary> queues() {
-        return byAddress.queues().stream()
-                .map(queue -> new QueueSummary(
-                        queue.definition().renamed(tenant::nameOf),
-                        queue.id(),
-                        queue.isGoverned(),
-                        queue.isDurable(),
-                        queue.counts(),
-                        queue.delivery()))
+        return byAddress.queues().stream().map(this::renamed).toList();
+    }
+
+    /** Temporary queues have no tenant prefix, and queues declared in broker.xml may not have one either. */
+    @Override
+    public List<QueueSummary> queuesNamed(String name) {
+        return Stream.of(tenant.addressOf(name), name)
+                .distinct()
+                .flatMap(address -> byAddress.queuesNamed(address).stream())
+                .map(this::renamed)
+                .filter(queue -> queue.name().equals(name))
                 .toList();
+    }
+
+    private QueueSummary renamed(QueueSummary queue) {
+        return new QueueSummary(
+                queue.definition().renamed(tenant::nameOf),
+                queue.id(),
+                queue.isGoverned(),
+                queue.isDurable(),
+                queue.counts(),
+                queue.delivery());
     }
 
     @Override

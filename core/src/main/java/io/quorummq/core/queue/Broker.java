@@ -3,6 +3,7 @@ package io.quorummq.core.queue;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.ListCache;
 import io.quorummq.core.Permission;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.management.Inventory;
@@ -76,6 +77,23 @@ public interface Broker {
     /** Returns those of {@link #queues} that belong to the tenant, in no particular order. */
     default Stream<QueueRecord> queuesOf(TenantName tenant) {
         return queues().stream().filter(queue -> queue.name().tenant().equals(tenant));
+    }
+
+    /** Returns the queues whose dead-letter policy names the given queue, in no particular order. */
+    default Stream<QueueRecord> deadLetterSourcesOf(QueueName target) {
+        return queuesOf(target.tenant())
+                .filter(queue -> queue.attributes()
+                        .deadLetterPolicy()
+                        .filter(policy -> policy.target().equals(target))
+                        .isPresent());
+    }
+
+    /**
+     * Returns a cache for lists of the queues and topics that an account may see. The broker invalidates it when their names
+     * or the account's permissions change, but not when their attributes or counts do.
+     */
+    default ListCache lists(String account, boolean includeTemporary) {
+        return new ListCache();
     }
 
     /** Returns an upper bound for the number of {@link #queues}. A broker should not have to scan for it. */

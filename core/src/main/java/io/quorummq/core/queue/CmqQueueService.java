@@ -4,6 +4,7 @@ package io.quorummq.core.queue;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
+import io.quorummq.core.ListCache;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
 import io.quorummq.core.management.Inventory;
@@ -240,6 +241,11 @@ public final class CmqQueueService {
             }
 
             @Override
+            public ListCache lists() {
+                return CmqQueueService.this.lists(false);
+            }
+
+            @Override
             public QueueName target(QueueName name) {
                 var own = name.withTenant(tenant);
                 var queue = remote.isRemote(own)
@@ -463,7 +469,19 @@ public final class CmqQueueService {
      * Returns one page of the {@linkplain #visibleQueues(boolean) visible queues} whose names contain the search word.
      */
     public Page<QueueRecord> list(Page.Query query, boolean allNames) {
-        return query.of(visibleQueues(allNames), queue -> queue.name().value());
+        var broker = broker();
+        return query.of(
+                        lists(false).within(List.of("queues", allNames)),
+                        () -> visibleQueues(allNames),
+                        queue -> queue.name().value())
+                .map(listed -> broker.find(listed.name())
+                        .filter(queue -> queue.id().equals(listed.id()))
+                        .orElse(listed));
+    }
+
+    /** Returns this caller's view of {@link Broker#lists}. */
+    public ListCache lists(boolean includeTemporary) {
+        return broker().lists(account(), includeTemporary).within(List.of(tenant, limits.strictNames()));
     }
 
     /**

@@ -122,12 +122,11 @@ public final class QueueReferences {
     }
 
     private Stream<QueueReference> policies(Set<QueueName> targets) {
-        return broker.queuesOf(queues.tenant())
-                .flatMap(queue -> queue.attributes().deadLetterPolicy().stream()
-                        .filter(policy -> targets.contains(policy.target()))
-                        .map(policy -> new QueueReference(
+        return targets.stream()
+                .flatMap(target -> broker.deadLetterSourcesOf(target)
+                        .map(queue -> new QueueReference(
                                 QueueReference.Kind.DEAD_LETTERS_OF_QUEUE,
-                                policy.target(),
+                                target,
                                 queue.name().value(),
                                 queue.id())))
                 .sorted(BY_REFERRER);
@@ -143,11 +142,11 @@ public final class QueueReferences {
                                         : QueueReference.Kind.DEAD_LETTERS_OF_SUBSCRIPTION,
                                 target,
                                 "subscription " + subscription.name() + " to topic " + subscription.topic(),
-                                subscription.id())));
+                                subscription.id())))
+                .sorted(BY_REFERRER);
     }
 
     private Stream<Subscription> localSubscriptions() {
-        var topics = broker.topics();
-        return topics.topics().stream().flatMap(topic -> topics.subscriptions(topic).stream());
+        return broker.topics().subscriptions().stream();
     }
 }

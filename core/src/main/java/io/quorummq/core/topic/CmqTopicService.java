@@ -106,7 +106,13 @@ public final class CmqTopicService {
 
     /** Returns one page of the {@linkplain #visibleTopics visible topics} whose names contain the search word. */
     public Page<Topic> list(Page.Query query, boolean allNames) {
-        return query.of(visibleTopics(allNames), topic -> topic.name().value());
+        return query.of(
+                        account.lists().within(List.of("topics", allNames)),
+                        () -> visibleTopics(allNames),
+                        topic -> topic.name().value())
+                .map(listed -> broker.find(listed.name())
+                        .filter(topic -> topic.name().equals(listed.name()))
+                        .orElse(listed));
     }
 
     /**

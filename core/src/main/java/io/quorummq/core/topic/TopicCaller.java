@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.topic;
 
+import io.quorummq.core.ListCache;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.tenant.TenantName;
 import java.util.concurrent.CompletionStage;
@@ -16,6 +17,11 @@ public interface TopicCaller {
     /** Returns the tenant whose topics the caller is using. */
     default TenantName tenant() {
         return TenantName.DEFAULT;
+    }
+
+    /** Returns the cache for the caller's lists of topics. */
+    default ListCache lists() {
+        return new ListCache();
     }
 
     /**

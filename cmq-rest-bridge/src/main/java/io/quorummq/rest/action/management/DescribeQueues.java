@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
+import io.quorummq.core.Page;
+import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueStatistics;
@@ -12,8 +14,10 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** Lists all queues with their counts, including subscriptions and other queues that CMQ actions cannot use. */
@@ -29,17 +33,47 @@ public final class DescribeQueues implements Action {
         var order = Comparator.<QueueSummary>comparingLong(queue -> -measure.applyAsLong(queue.counts()));
         // The inventory is ordered by address, and the address of a temporary queue lacks the tenant's prefix.
         var isMerged = params.window().isPresent();
-        var all = inventory.queues().stream()
-                .filter(queue -> name.isEmpty() || queue.name().equals(name.get()))
-                .filter(queue -> topic.isEmpty() || isOfTopic(queue.definition(), topic.get()))
-                .sorted(isMerged ? order.thenComparing(QueueSummary::name, String.CASE_INSENSITIVE_ORDER) : order)
-                .toList();
+        Supplier<List<QueueSummary>> matches = () -> {
+            var all = name.map(inventory::queuesNamed).orElseGet(inventory::queues).stream()
+                    .filter(queue -> topic.isEmpty() || isOfTopic(queue.definition(), topic.get()))
+                    .sorted(isMerged ? order.thenComparing(QueueSummary::name, String.CASE_INSENSITIVE_ORDER) : order)
+                    .toList();
+            return listing.matches(all, QueueSummary::name);
+        };
+        Page<QueueSummary> page;
+        // Any other order depends on the present counts of all queues, so it cannot be kept.
+        if (name.isEmpty() && sort(params).equals("name")) {
+            var key = List.of("DescribeQueues", listing.searchWord(), topic, isMerged);
+            var listed = queues.lists(true).get(key, () -> identities(matches.get()));
+            page = withPresentCounts(listing.pageOf(listed), inventory);
+        } else {
+            page = listing.pageOf(matches.get());
+        }
         var shard = queues.visibleShard();
-        return listing.page("queueList", all, QueueSummary::name, queue -> {
+        return listing.response("queueList", page, queue -> {
                     var members = members(queue);
                     return shard.isPresent() ? members.put("shard", shard.get()) : members;
                 })
                 .completedReply();
+    }
+
+    /** The name and the address of a queue, because a name of a tenant can stand for queues on two addresses. */
+    private record Identity(String name, String address) {}
+
+    private static List<Identity> identities(List<QueueSummary> queues) {
+        return queues.stream()
+                .map(queue -> new Identity(queue.name(), queue.definition().address()))
+                .toList();
+    }
+
+    private static Page<QueueSummary> withPresentCounts(Page<Identity> page, Inventory inventory) {
+        return new Page<>(
+                page.total(),
+                page.items().stream()
+                        .flatMap(listed -> inventory.queuesNamed(listed.name()).stream()
+                                .filter(queue -> queue.definition().address().equals(listed.address()))
+                                .limit(1))
+                        .toList());
     }
 
     @Override

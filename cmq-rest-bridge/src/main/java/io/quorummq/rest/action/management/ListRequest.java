@@ -49,20 +49,26 @@ record ListRequest(String searchWord, Page.Window window, long now) {
      */
     <T> ResponseBuilder page(
             String name, List<T> all, Function<T, String> searched, Function<T, ResponseBuilder> members) {
-        var matches = searchWord.isEmpty()
+        return response(name, pageOf(matches(all, searched)), members);
+    }
+
+    <T> List<T> matches(List<T> all, Function<T, String> searched) {
+        return searchWord.isEmpty()
                 ? all
                 : all.stream()
                         .filter(item ->
                                 searched.apply(item).toLowerCase(Locale.ROOT).contains(searchWord))
                         .toList();
+    }
+
+    <T> Page<T> pageOf(List<T> matches) {
+        return new Page<>(matches.size(), window.of(matches));
+    }
+
+    <T> ResponseBuilder response(String name, Page<T> page, Function<T, ResponseBuilder> members) {
         return new ResponseBuilder()
-                .put("totalCount", matches.size())
+                .put("totalCount", page.total())
                 .put("timeMillis", now)
-                .put(
-                        name,
-                        window.of(matches).stream()
-                                .map(members)
-                                .map(ResponseBuilder::map)
-                                .toList());
+                .put(name, page.map(members).map(ResponseBuilder::map).items());
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Filters and paginates the lists that the actions of Tencent Cloud API 3.0 return, and builds their responses. */
@@ -29,7 +30,7 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
     Reply queues(String list) {
         var reply = listByName(
                 "queueName",
-                models.queues().visibleQueues(true).stream()
+                () -> models.queues().visibleQueues(true).stream()
                         .map(queue -> queue.name().value()),
                 list,
                 models::unlinkedQueue);
@@ -63,7 +64,7 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
     Reply topics(String list) {
         return listByName(
                 "topicName",
-                models.queues().topics().visibleTopics(true).stream()
+                () -> models.queues().topics().visibleTopics(true).stream()
                         .map(topic -> topic.name().value()),
                 list,
                 models::topic);
@@ -99,15 +100,23 @@ record V3ListQueries(V3ModelMapper models, RequestParams params) {
      * matches a substring. An extended name is listed only if the request spells it out or asks for all names.
      */
     private Reply listByName(
-            String parameter, Stream<String> names, String list, Function<String, Map<String, Object>> model) {
+            String parameter,
+            Supplier<Stream<String>> names,
+            String list,
+            Function<String, Map<String, Object>> model) {
         var exact = params.texts(models.version() == V3ApiVersion.CMQ ? parameter : parameter + "List");
         var allNames = Pagination.allNames(params);
-        var all = names.filter(name -> exact.isEmpty()
+        var isWanted = filters(parameter);
+        var filters = new HashMap<>(params.all());
+        filters.keySet().removeIf(key -> !key.equals("tagKey") && !key.startsWith("filters."));
+        var cache = models.queues().lists(false).within(List.of(parameter, exact, allNames, filters));
+        Supplier<List<String>> all = () -> names.get()
+                .filter(name -> exact.isEmpty()
                         ? allNames || NameRules.isCmqName(name)
                         : exact.stream().anyMatch(wanted -> NameRules.match(wanted, name)))
-                .filter(filters(parameter))
+                .filter(isWanted)
                 .toList();
-        var page = query(parameter).of(all, Function.identity());
+        var page = query(parameter).of(cache, all, Function.identity());
         // The samples of a merged list are only compared.
         return params.window().filter(window -> window.stride() > 1).isPresent()
                 ? reply(page, list, name -> V3ModelMapper.pick(Map.of(parameter, name), parameter))

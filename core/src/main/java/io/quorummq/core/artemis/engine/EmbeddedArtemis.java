@@ -34,6 +34,7 @@ import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
+import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.DelayTargets;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.ExpiryScanPlugin;
@@ -160,6 +161,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues(), queues.deferred());
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
         var delivery = new DeliverySettings(server, context.level());
+        var lists = new CatalogLists(server, accounts, authorization::isEnforced);
+        security.owners().afterChange(lists::invalidate);
         return List.of(
                 limits,
                 tenants,
@@ -174,6 +177,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock()),
                 new LoadSampler(server, security.owners(), queues.deferred(), System::nanoTime),
                 creationTimes,
+                lists,
                 new QueueAliases(server, queues),
                 new CaseConflicts(server, queues, context.level()),
                 new QueueRecords(server, queues, creationTimes),

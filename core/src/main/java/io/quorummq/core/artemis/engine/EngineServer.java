@@ -21,11 +21,14 @@ import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.protocol.stomp.StompSubscriptions;
+import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.queue.catalog.AbandonedTemporaryAddresses;
 import io.quorummq.core.artemis.queue.catalog.DeclaredQueueReconciler;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.consumer.SuspendedConsumers;
 import io.quorummq.core.artemis.queue.consumer.UnconvertibleMessagePlugin;
@@ -390,6 +393,11 @@ final class EngineServer extends TenantSessionServer {
         var updated = super.updateQueue(queue, forced);
         if (updated != null) {
             context.part(TenantEngine.class).afterUpdateQueue(updated);
+            if (updated instanceof GateQueue gate) {
+                // The update may have made it a queue whose stored CMQ attributes apply.
+                context.part(QueueRecords.class).of(gate);
+            }
+            context.part(CatalogLists.class).changed(updated);
         }
         return updated;
     }

@@ -58,6 +58,7 @@ public final class GateQueue extends QueueImpl
         implements TraceableQueue, DeadLetterSource, ReadAheadOverhead, PausableQueue {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
+    private final GateQueueRegistry registry;
     private final QueueRules rules;
     private final DueMessages due;
     private final VisibilityGate gate;
@@ -100,6 +101,7 @@ public final class GateQueue extends QueueImpl
                 factory);
         this.server = server;
         this.isPausedAfterRestore = context.pauses(configuration);
+        this.registry = context.queues();
         this.rules = context.rulesAt(getAddress());
         this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
         this.table = new VisibilityTable<>(rules.tenant().hidden());
@@ -127,6 +129,7 @@ public final class GateQueue extends QueueImpl
     /** Puts the queue's CMQ attributes into effect. The caller must not hold the queue's monitor. */
     public void apply(QueueRecord record) {
         rules.record(record);
+        registry.applied(this, record);
         var isOrdered = QueueAttribute.ORDERED_GROUPS.of(record.attributes()) == 1 && !isNonDestructive();
         if (isOrdered != groups.isOn()) {
             DepageLock.runWithLock(

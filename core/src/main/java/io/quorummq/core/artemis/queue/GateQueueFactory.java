@@ -117,5 +117,6 @@ public final class GateQueueFactory extends QueueFactoryImpl {
             context.queues().remove(gate);
             context.part(DelayEngine.class).forget(gate.getID());
         }
+        context.part(CatalogLists.class).changed(queue);
     }
 }

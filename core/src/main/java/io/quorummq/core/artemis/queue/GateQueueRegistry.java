@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.DeferredQueues;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.QueueRecord;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +20,7 @@ public final class GateQueueRegistry {
     /** The queues by their name in lower case. The lists are immutable, and nearly all have one element. */
     private final Map<String, List<GateQueue>> byLowerCaseName = new ConcurrentHashMap<>();
 
+    private final DeadLetterSourceIndex deadLetterSources = new DeadLetterSourceIndex();
     private final DeferredQueues deferred = new DeferredQueues();
 
     /** Returns the stored queues that are not loaded yet. The lookups of this class load them. */
@@ -43,7 +46,22 @@ public final class GateQueueRegistry {
             return rest.isEmpty() ? null : rest;
         });
         queue.rules().tenant().queues().remove(queue);
+        deadLetterSources.remove(queue.getID());
         queue.table().close();
+    }
+
+    /** Indexes a queue under the CMQ record that it has just been given. */
+    void applied(GateQueue queue, QueueRecord record) {
+        deadLetterSources.put(queue.getID(), record);
+        if (!queues.containsKey(queue.getID())) {
+            deadLetterSources.remove(queue.getID()); // The queue was deleted in the meantime.
+        }
+    }
+
+    /** Returns the queues whose dead-letter policy names the given queue. */
+    public Stream<GateQueue> deadLetterSourcesOf(QueueName target) {
+        deferred.loadForListing();
+        return deadLetterSources.sourcesOf(target).stream().map(this::find).flatMap(Optional::stream);
     }
 
     public Optional<GateQueue> find(long id) {

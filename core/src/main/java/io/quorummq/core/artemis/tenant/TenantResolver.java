@@ -37,6 +37,7 @@ public final class TenantResolver {
     private final int shard;
     private final Configuration configuration;
     private volatile Runnable beforeRanges = () -> {};
+    private volatile Runnable afterChange = () -> {};
 
     /** Creates the resolver of the given shard's engine. */
     public TenantResolver(int shard, Configuration configuration) {
@@ -52,6 +53,11 @@ public final class TenantResolver {
     /** Sets an action that runs whenever a tenant with ranges is recorded, before any of its addresses is remote. */
     public void beforeRanges(Runnable action) {
         beforeRanges = action;
+    }
+
+    /** Sets an action that runs whenever a tenant has been added, changed or removed. */
+    public void afterChange(Runnable action) {
+        afterChange = action;
     }
 
     public TenantName of(String address) {
@@ -239,6 +245,7 @@ public final class TenantResolver {
         if (!tenant.name().isDefault()) {
             tenants.add(tenant.name());
         }
+        afterChange.run();
     }
 
     void remove(TenantName tenant) {
@@ -246,6 +253,7 @@ public final class TenantResolver {
         elsewhere.remove(tenant);
         divided.remove(tenant);
         spread.remove(tenant);
+        afterChange.run();
     }
 
     boolean claim(String address, TenantName tenant) {

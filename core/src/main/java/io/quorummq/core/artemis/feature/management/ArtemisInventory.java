@@ -51,6 +51,13 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 .toList();
     }
 
+    @Override
+    public List<QueueSummary> queuesNamed(String name) {
+        return operator.queuesNamed(name)
+                .flatMap(queue -> counted(queue).stream())
+                .toList();
+    }
+
     private Optional<QueueSummary> counted(Queue queue) {
         try {
             return Optional.of(figuresOf(queue));

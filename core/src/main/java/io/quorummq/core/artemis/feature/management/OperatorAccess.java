@@ -33,10 +33,17 @@ record OperatorAccess(
     }
 
     Stream<Queue> queues() {
+        return visibleQueues(server.getPostOffice().getAllBindings());
+    }
+
+    Stream<Queue> queuesNamed(String name) {
+        return visibleQueues(Stream.ofNullable(server.getPostOffice().getBinding(SimpleString.of(name))))
+                .filter(queue -> queue.getName().toString().equals(name));
+    }
+
+    private Stream<Queue> visibleQueues(Stream<Binding> bindings) {
         var isManager = isManager();
-        return server.getPostOffice()
-                .getAllBindings()
-                .map(Binding::getBindable)
+        return bindings.map(Binding::getBindable)
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)
                 // Only managers see temporary queues, because anyone who knows the name of one can use it.

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.cmq;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.ListCache;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
@@ -13,6 +14,7 @@ import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.topic.ArtemisTopics;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
@@ -199,6 +201,16 @@ public final class ArtemisBroker implements Broker {
     @Override
     public Stream<QueueRecord> queuesOf(TenantName tenant) {
         return unsortedQueues().filter(queue -> queue.name().tenant().equals(tenant));
+    }
+
+    @Override
+    public Stream<QueueRecord> deadLetterSourcesOf(QueueName target) {
+        return context.queues().deadLetterSourcesOf(target).map(records::of).flatMap(Optional::stream);
+    }
+
+    @Override
+    public ListCache lists(String account, boolean includeTemporary) {
+        return context.part(CatalogLists.class).of(account, includeTemporary);
     }
 
     private Stream<QueueRecord> unsortedQueues() {

@@ -34,12 +34,14 @@ final class StoredDataBenchIT {
                 "--idle-queues=0",
                 "--messages=4000",
                 "--queues=4",
+                "--dead-letters=300",
                 "--settle=3",
                 "--election-timeout=1500");
 
         assertThat(report)
                 .containsPattern("\"outageMedianMillis\": ?[1-9]")
                 .containsPattern("\"firstDeliveryMedianMillis\": ?[1-9]")
+                .contains("\"deadLetters\"")
                 .containsPattern("\"received\": ?4000\\b")
                 .containsPattern("\"exactlyOnce\": ?true");
     }

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the outage after the leader is killed: with no data, with idle queues, and with a backlog. Each case has a
+ * Measures the outage after the leader is killed: with no data, with idle queues, with a backlog, and with dead letters. Each case has a
  * new cluster, so that it inherits neither the data nor the compiled code of the previous one.
  */
 final class FailoverBenchmark {
@@ -49,7 +49,8 @@ final class FailoverBenchmark {
                 empty,
                 idle.stream().findFirst(),
                 idle.stream().skip(1).findFirst(),
-                settings.messages() == 0 ? Optional.empty() : Optional.of(withBacklog()));
+                settings.messages() == 0 ? Optional.empty() : Optional.of(withBacklog()),
+                settings.deadLetters() == 0 ? Optional.empty() : Optional.of(withDeadLetters()));
     }
 
     private FailoverReport.Failovers withoutData() throws Exception {
@@ -100,13 +101,24 @@ final class FailoverBenchmark {
         }
     }
 
+    private FailoverReport.Failovers withDeadLetters() throws Exception {
+        try (var cluster = start("dead letters", "")) {
+            var letters = new DeadLetters(cluster, settings.deadLetters(), settings.messageBytes());
+            letters.fill(progress);
+            var failovers = killLeaders(List.of(cluster), null).get(0);
+            letters.requireAll();
+            return failovers;
+        }
+    }
+
     private LocalCluster start(String name, String plugin) throws IOException, InterruptedException {
         progress.accept("starting a cluster for the case: " + name);
         var properties =
                 Map.of("quorummq.raft.election.timeout.millis", Integer.toString(settings.electionTimeoutMillis()));
         return settings.clusters().start(NODES, 1, properties, cluster -> {
             cluster.disableAutomaticSplits();
-            cluster.setQueueLimit(Math.max(QUEUE_LIMIT_MIN, settings.idleQueues()));
+            cluster.setQueueLimit(Math.max(
+                    QUEUE_LIMIT_MIN, Math.max(settings.idleQueues(), settings.deadLetters() / DeadLetters.PER_QUEUE)));
             if (!plugin.isEmpty()) {
                 for (var node : cluster.nodes()) {
                     new BrokerXmlEditor(node.home())
@@ -148,7 +160,7 @@ final class FailoverBenchmark {
         cluster.startAll();
         cluster.awaitHealthy(WAIT_MAX);
         var queue = backlog == null ? "" : backlog.fullestQueue();
-        settle(cluster);
+        settle(cluster, settings.settle());
         var leader = cluster.awaitLeader(WAIT_MAX);
         var survivors = new ArrayList<>(cluster.nodes());
         survivors.remove(leader);
@@ -174,8 +186,8 @@ final class FailoverBenchmark {
     }
 
     /** A node that is still in its warm-up would take longer to become the leader, whatever it stores. */
-    private void settle(LocalCluster cluster) throws IOException, InterruptedException {
-        Poller.SYSTEM.sleep(settings.settle());
+    static void settle(LocalCluster cluster, Duration idle) throws IOException, InterruptedException {
+        Poller.SYSTEM.sleep(idle);
         var begun = System.nanoTime();
         for (var node : cluster.nodes()) {
             if (!Poller.SYSTEM.until(WAIT_MAX.minus(Poller.SYSTEM.since(begun)), POLL, () -> !node.isWarmingUp())) {
@@ -190,6 +202,7 @@ final class FailoverBenchmark {
             int idleQueues,
             String plugin,
             long messages,
+            int deadLetters,
             int queues,
             int messageBytes,
             Duration settle,

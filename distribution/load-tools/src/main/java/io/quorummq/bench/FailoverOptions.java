@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 
 /** The command-line options of {@code bench failover}. */
 final class FailoverOptions {
-    private static final int KILLS_MAX = 100;
+    static final int KILLS_MAX = 100;
     private static final int IDLE_QUEUES_MIN = 100;
     private static final int IDLE_QUEUES_MAX = 100_000;
     private static final int MESSAGES_MIN = 1000;
@@ -32,6 +32,12 @@ final class FailoverOptions {
             paramLabel = "N",
             description = "Number of waiting messages in the third case; 0 skips the case (default: 10000000)")
     private long messages = 10_000_000;
+
+    @Option(
+            names = "--dead-letters",
+            paramLabel = "N",
+            description = "Add a case with N dead letters, 100 from each queue")
+    private int deadLetters;
 
     @Option(
             names = "--plugin",
@@ -72,6 +78,7 @@ final class FailoverOptions {
         BenchSettings.checkRange("--kills", kills, 1, KILLS_MAX);
         checkZeroOrRange("--idle-queues", idleQueues, IDLE_QUEUES_MIN, IDLE_QUEUES_MAX);
         checkZeroOrRange("--messages", messages, MESSAGES_MIN, MESSAGES_MAX);
+        checkZeroOrRange("--dead-letters", deadLetters, DeadLetters.PER_QUEUE, IDLE_QUEUES_MAX * DeadLetters.PER_QUEUE);
         BenchSettings.checkRange("--queues", queues, 1, QUEUES_MAX);
         BenchSettings.checkRange("--message-size", messageBytes, BenchMessageStamp.BYTES, MESSAGE_BYTES_MAX);
         BenchSettings.checkRange("--settle", settleSeconds, SETTLE_SECONDS_MIN, 3600);
@@ -81,12 +88,14 @@ final class FailoverOptions {
                     "--plugin=" + plugin + ", allowed: a class name, and not with --idle-queues=0");
         }
         var template = clusters.settings();
-        template.requireDiskSpace(usableDiskBytes, FailoverBenchmark.NODES, messages, messageBytes);
+        template.requireDiskSpace(
+                usableDiskBytes, FailoverBenchmark.NODES, Math.max(messages, deadLetters), messageBytes);
         return new FailoverBenchmark.Settings(
                 kills,
                 idleQueues,
                 plugin,
                 messages,
+                deadLetters,
                 queues,
                 messageBytes,
                 Duration.ofSeconds(settleSeconds),

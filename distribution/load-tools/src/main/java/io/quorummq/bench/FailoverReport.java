@@ -12,7 +12,11 @@ import java.util.Optional;
 
 /** The results of {@code bench failover}, as a table or as JSON. A case that was skipped is empty. */
 record FailoverReport(
-        Failovers empty, Optional<IdleQueues> idle, Optional<IdleQueues> withPlugin, Optional<Backlog> backlog)
+        Failovers empty,
+        Optional<IdleQueues> idle,
+        Optional<IdleQueues> withPlugin,
+        Optional<Backlog> backlog,
+        Optional<Failovers> deadLetters)
         implements ClusterReport {
     boolean isClean() {
         return backlog.isEmpty() || backlog.get().balance().isClean();
@@ -25,6 +29,7 @@ record FailoverReport(
         idle.ifPresent(result -> printRow(out, "idle queues", result.failovers()));
         withPlugin.ifPresent(result -> printRow(out, "with plugin", result.failovers()));
         backlog.ifPresent(result -> printRow(out, "backlog", result.failovers()));
+        deadLetters.ifPresent(result -> printRow(out, "dead letters", result));
         out.println();
         out.println("ms: the longest time without a confirmed send; kills per case: "
                 + empty.outages().size());
@@ -49,7 +54,7 @@ record FailoverReport(
     private void printRow(PrintWriter out, String name, Failovers failovers) {
         out.printf(
                 Locale.ROOT,
-                "%-11s %,10d %,9d %,9d %7.2f %,15d%n",
+                "%-12s %,9d %,9d %,9d %7.2f %,15d%n",
                 name,
                 median(failovers.outages()).toMillis(),
                 Collections.min(failovers.outages()).toMillis(),
@@ -79,6 +84,10 @@ record FailoverReport(
                 startCase(json, "backlog", backlog.get().failovers());
                 writeTimes(json, "firstDelivery", backlog.get().failovers().deliveries());
                 backlog.get().balance().write(json);
+                json.writeEndObject();
+            }
+            if (deadLetters.isPresent()) {
+                startCase(json, "deadLetters", deadLetters.get());
                 json.writeEndObject();
             }
             json.writeEndObject();

@@ -48,6 +48,10 @@ final class ManyQueues {
                 .toList();
     }
 
+    List<String> names() {
+        return names;
+    }
+
     /** Creates the queues in a shuffled order, so that every shard keeps growing after a split. */
     void create(CmqClient cmq, Consumer<String> progress) throws Exception {
         var shuffled = new ArrayList<>(names);
@@ -56,7 +60,7 @@ final class ManyQueues {
         inParallel(shuffled, name -> {
             create(cmq, name);
             var count = created.incrementAndGet();
-            if (count % (names.size() / PROGRESS_LINES) == 0) {
+            if (count % Math.max(1, names.size() / PROGRESS_LINES) == 0) {
                 progress.accept(String.format(Locale.ROOT, "%,d queues created", count));
             }
         });
@@ -135,13 +139,13 @@ final class ManyQueues {
                 e -> e instanceof CompletionException failure && CmqErrorResponseException.isTransient(failure));
     }
 
-    private static void inParallel(List<String> queues, QueueTask task) throws Exception {
+    static <T> void inParallel(List<T> items, Task<T> task) throws Exception {
         var threads = Executors.newFixedThreadPool(PARALLEL_CALLS, Threads.factory("bench-queues"));
         try {
             var results = new ArrayList<Future<Boolean>>();
-            for (var queue : queues) {
+            for (var item : items) {
                 results.add(threads.submit(() -> {
-                    task.perform(queue);
+                    task.perform(item);
                     return true;
                 }));
             }
@@ -155,7 +159,7 @@ final class ManyQueues {
         }
     }
 
-    private interface QueueTask {
-        void perform(String queue) throws IOException, InterruptedException;
+    interface Task<T> {
+        void perform(T item) throws Exception;
     }
 }

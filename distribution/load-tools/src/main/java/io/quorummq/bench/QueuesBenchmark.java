@@ -35,6 +35,8 @@ final class QueuesBenchmark {
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
     private static final Duration POLL = Duration.ofSeconds(2);
 
+    private static final Duration SETTLE = Duration.ofSeconds(3);
+
     private final Settings settings;
     private final Consumer<String> progress;
     private final ManyQueues queues;
@@ -62,15 +64,18 @@ final class QueuesBenchmark {
                     queues.send(cmq, "first-");
                     queues.receive(cmq, "first-");
                 });
-                queues.send(cmq, "kept-");
             }
             var shards = shards(cluster);
             var heaps = new LinkedHashMap<String, Long>();
             for (var node : cluster.nodes()) {
                 heaps.put(node.label(), new JavaHeap(node.pid()).liveBytes());
             }
-            cluster.awaitHealthy(WAIT_MAX);
-            failOver(cluster, tenant);
+            for (var kill = 1; kill <= settings.kills(); kill++) {
+                cluster.startAll();
+                cluster.awaitHealthy(WAIT_MAX);
+                cluster.shards().spreadLeaders();
+                failOver(cluster, tenant, kill);
+            }
             return new QueuesReport(settings.queues(), queues.sample().size(), shards, heaps, steps);
         }
     }
@@ -135,18 +140,24 @@ final class QueuesBenchmark {
     }
 
     /** Kills the node that is the leader of the most shards, and repeats the checks without it. */
-    private void failOver(LocalCluster cluster, Credential tenant) throws Exception {
+    private void failOver(LocalCluster cluster, Credential tenant, int kill) throws Exception {
         var victim = Collections.max(cluster.nodes(), Comparator.comparingLong(node -> ledShards(cluster, node)));
         var survivor = cluster.nodes().stream().filter(node -> node != victim).findFirst();
         try (var cmq = cluster.cmq(survivor.orElseThrow(), tenant)) {
+            var kept = "kept-" + kill + "-";
+            var last = "last-" + kill + "-";
+            queues.send(cmq, kept);
+            // Waits for the idle queues of the shards whose leaders have moved.
+            queues.requireListed(cmq);
+            FailoverBenchmark.settle(cluster, SETTLE);
             progress.accept("killing " + victim);
             measure("failover", () -> {
                 victim.kill();
-                queues.send(cmq, "last-");
+                queues.send(cmq, last);
             });
             measure("receive after failover", () -> {
-                queues.receive(cmq, "kept-");
-                queues.receive(cmq, "last-");
+                queues.receive(cmq, kept);
+                queues.receive(cmq, last);
             });
             measure("list after failover", () -> queues.requireListed(cmq));
         }
@@ -163,8 +174,8 @@ final class QueuesBenchmark {
         steps.add(new QueuesReport.Step(name, Duration.ofNanos(System.nanoTime() - begun)));
     }
 
-    /** The number of queues, the number at which a shard is split, and the settings of the cluster. */
-    record Settings(int queues, int shardQueues, LocalClusterOptions.Template clusters) {}
+    /** The number of queues, the number at which a shard is split, the number of failovers, and the settings of the cluster. */
+    record Settings(int queues, int shardQueues, int kills, LocalClusterOptions.Template clusters) {}
 
     private interface Action {
         void run() throws Exception;

@@ -22,6 +22,9 @@ final class QueuesOptions {
             description = "Number of queues at which the cluster splits a shard (default: 10000)")
     private int shardQueues = 10_000;
 
+    @Option(names = "--kills", paramLabel = "N", description = "Number of failovers (default: 1)")
+    private int kills = 1;
+
     /** Until the leaders are spread, one node may hold all queues. */
     @Mixin
     private LocalClusterOptions clusters = new LocalClusterOptions("4g");
@@ -34,7 +37,8 @@ final class QueuesOptions {
         BenchSettings.checkRange("--queues", queues, QUEUES_MIN, QUEUES_MAX);
         var fewest = Math.max(SHARD_QUEUES_MIN, (queues + FULL_SHARDS_MAX - 1) / FULL_SHARDS_MAX);
         BenchSettings.checkRange("--shard-queues", shardQueues, fewest, queues / 2);
-        return new QueuesBenchmark.Settings(queues, shardQueues, clusters.settings());
+        BenchSettings.checkRange("--kills", kills, 1, FailoverOptions.KILLS_MAX);
+        return new QueuesBenchmark.Settings(queues, shardQueues, kills, clusters.settings());
     }
 
     boolean isJson() {

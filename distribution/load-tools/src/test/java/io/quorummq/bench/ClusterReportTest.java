@@ -25,6 +25,7 @@ final class ClusterReportTest {
                 empty              600       500       900    1.00              40
                 idle queues      3,000     2,000     9,000    5.00              90
                 backlog            900       700     1,500    1.50              60
+                dead letters       600       500       900    1.00              40
 
                 ms: the longest time without a confirmed send; kills per case: 3
                 1,024 idle queues take 51,200 bytes of the leader's heap each
@@ -53,6 +54,7 @@ final class ClusterReportTest {
     void failoverReportOmitsSkippedCasesAndAveragesTheMiddleOfAnEvenCount() throws IOException {
         var report = new FailoverReport(
                 new FailoverReport.Failovers(millis(900, 500, 700, 600), List.of(), 0),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
@@ -92,7 +94,8 @@ final class ClusterReportTest {
                 EMPTY,
                 Optional.of(new FailoverReport.IdleQueues(1024, idle)),
                 Optional.empty(),
-                Optional.of(new FailoverReport.Backlog(backlog, balance)));
+                Optional.of(new FailoverReport.Backlog(backlog, balance)),
+                Optional.of(EMPTY));
     }
 
     private static BacklogReport backlog(BacklogLedger.Balance balance) {

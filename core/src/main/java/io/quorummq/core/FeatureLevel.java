@@ -65,6 +65,9 @@ public interface FeatureLevel {
     /** Nodes ask each other for their plugins. */
     int PLUGINS = 5;
 
+    /** The level at which the paging directory of a drained address gives up its address file. */
+    int DRAINED_PAGES = 5;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

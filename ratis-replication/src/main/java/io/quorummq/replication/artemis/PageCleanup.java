@@ -50,6 +50,20 @@ final class PageCleanup extends EnginePageCursorProvider {
         } finally {
             storage.setContext(earlier);
         }
+        releaseSoon();
+    }
+
+    private void releaseSoon() {
+        if (store instanceof ReplicatedPagingStore pages && !pages.isStorePaging()) {
+            try {
+                pages.execute(pages::releaseIfDrained);
+            } catch (RejectedExecutionException e) {
+                LOG.debug(
+                        "Keeping the paging directory of address {} because the engine is stopping",
+                        store.getAddress(),
+                        e);
+            }
+        }
     }
 
     /**
@@ -111,6 +125,7 @@ final class PageCleanup extends EnginePageCursorProvider {
     private void deleteRecords(Page deleted) {
         try {
             super.onDeletePage(deleted);
+            releaseSoon();
         } catch (Exception e) {
             LOG.warn(
                     "Failed to delete the acknowledgement records of deleted page {}; they are kept until the"

@@ -93,6 +93,14 @@ final class ReplicatedFileFactory implements SequentialFileFactory {
         return files.isFenced();
     }
 
+    /** Returns whether no file has any content, apart from the given one. */
+    boolean isEmptyExceptFor(String file) {
+        return listFiles(null).stream()
+                .filter(name -> !name.equals(file))
+                .flatMap(name -> find(name).stream())
+                .allMatch(found -> found.length() == 0);
+    }
+
     /** Deletes all files. */
     void deleteAll() throws IOException {
         for (var name : files.list(directory + "/")) {

@@ -1,29 +1,42 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.LogCallback;
+import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.paging.impl.PageTimedWriter;
+import org.apache.activemq.artemis.core.paging.impl.PagingStoreFactoryNIO;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The paging store of one address, backed by replicated files. A paged message is acknowledged to its sender, and
  * becomes visible to consumers, only once its write is committed.
  */
 final class ReplicatedPagingStore extends EnginePagingStore implements PageWriter.AddressPages {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicatedPagingStore.class);
+
     private final LeaderFiles files;
+    private final FeatureLevel level;
     private final PageWriteCompletions answers;
     private final PageWriteBacklog backlog;
     private final PageCommitTracker commits = new PageCommitTracker(getExecutor());
+    private final Object releaseLock = new Object();
+
+    /** The directory while it has no address file. */
+    private volatile @Nullable ReplicatedFileFactory released;
 
     ReplicatedPagingStore(
             Storage.Engine engine,
@@ -36,6 +49,7 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
             ArtemisExecutor executor) {
         super(engine, factory, address, settings, directory, executor, true);
         this.files = files;
+        this.level = engine.level();
         this.answers = answers;
         this.backlog = factory.backlog();
     }
@@ -66,7 +80,66 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
      */
     @Override
     public void write(PagedMessage message) throws Exception {
+        if (released != null) {
+            reclaim();
+        }
         directWritePage(message, false, false);
+    }
+
+    /**
+     * Deletes the address file if the address has stopped paging and its pages are empty. The next leader then deletes the
+     * directory without reading it, and need not load the address before it serves. The empty page stays until then, so
+     * that this engine's page numbers and open files remain valid. Must be called on this store's executor.
+     */
+    void releaseIfDrained() {
+        synchronized (releaseLock) {
+            if (!level.allows(FeatureLevel.DRAINED_PAGES)
+                    || !isStarted()
+                    || isDestroyed()
+                    || isStorePaging()
+                    || getCurrentPage() == null
+                    || InternalQueues.of(getAddress()).isPresent()) {
+                return;
+            }
+            try {
+                if (getFileFactory() instanceof ReplicatedFileFactory directory
+                        && directory.isEmptyExceptFor(PagingStoreFactoryNIO.ADDRESS_FILE)) {
+                    var addressFile = directory.find(PagingStoreFactoryNIO.ADDRESS_FILE);
+                    if (addressFile.isPresent()) {
+                        released = directory;
+                        addressFile.get().delete();
+                    }
+                }
+            } catch (Exception e) {
+                LOG.debug("Keeping the empty paging directory of address {}", getAddress(), e);
+            }
+        }
+    }
+
+    /** An address that always pages must be loaded by the next leader even if it has no messages. */
+    @Override
+    public boolean startPaging() {
+        var hasStarted = super.startPaging();
+        if (hasStarted) {
+            try {
+                reclaim();
+            } catch (IOException e) {
+                LOG.debug(
+                        "Failed to write the address file of {}; the first paged message tries again", getAddress(), e);
+            }
+        }
+        return hasStarted;
+    }
+
+    /** Restores the address file, which must precede every message in the log. */
+    private void reclaim() throws IOException {
+        synchronized (releaseLock) {
+            var directory = released;
+            if (directory != null && !isDestroyed()) {
+                ReplicatedPagingStoreFactory.writeAddressFile(directory, getAddress());
+                released = null;
+            }
+        }
     }
 
     /**

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An Artemis paging store factory that keeps pages in replicated files. Each address has its own directory prefix, with
- * a file that holds the address name.
+ * a file that holds the address name. A directory with neither that file nor messages is {@linkplain ReplicatedPagingStore#releaseIfDrained released}.
  */
 final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedPagingStoreFactory.class);
@@ -85,6 +85,11 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
         }
         var stores = new ArrayList<PagingStore>();
         for (var directory : directories(errors.files())) {
+            var files = newFileFactory(directory.substring(PAGES.length() + 1));
+            if (files.find(ADDRESS_FILE).isEmpty() && files.isEmptyExceptFor(ADDRESS_FILE)) {
+                files.deleteAll();
+                continue;
+            }
             var address = errors.files()
                     .readAll(addressFile(directory))
                     .flatMap(ReplicatedPagingStoreFactory::addressIn)
@@ -103,7 +108,7 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
                     answers,
                     address.get(),
                     settings.getMatch(address.get().toString()),
-                    newFileFactory(directory.substring(PAGES.length() + 1)),
+                    files,
                     getExecutorFactory().getExecutor()));
         }
         return stores;
@@ -141,8 +146,12 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
     @Override
     public synchronized SequentialFileFactory newFileFactory(SimpleString address) throws IOException {
         var directory = newFileFactory(UUID.randomUUID().toString());
-        directory.findOrCreate(ADDRESS_FILE).write(0, UTF_8.encode(address + "\n"), LeaderFile.UNHEARD);
+        writeAddressFile(directory, address);
         return directory;
+    }
+
+    static void writeAddressFile(ReplicatedFileFactory directory, SimpleString address) throws IOException {
+        directory.findOrCreate(ADDRESS_FILE).write(0, UTF_8.encode(address + "\n"), LeaderFile.UNHEARD);
     }
 
     @Override

@@ -388,6 +388,10 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
         super.destroy();
     }
 
+    protected boolean isDestroyed() {
+        return isDestroyed;
+    }
+
     /** Returns whether Artemis would accept a message that arrives now and then drop it. */
     public boolean dropsMessages() {
         if (manager.isDiskFull()

@@ -157,7 +157,8 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private void readLeft(RecordInfo record) {
         var left = RetainedPageJournal.left(record);
         var retention = storedRetention(left.queueId());
-        if (retention == null) {
+        // The number of a deleted page can be used again.
+        if (retention == null || left.page() < retention.store().getFirstPage()) {
             orphans.add(record.id);
         } else {
             retention.loaded(left);

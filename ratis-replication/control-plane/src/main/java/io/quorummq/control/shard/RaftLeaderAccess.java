@@ -30,7 +30,7 @@ final class RaftLeaderAccess implements ShardLeader {
      * The time left for a forwarded request after a leader change. A former leader rejects the requests that it has not
      * executed much sooner than this, unless it is unreachable.
      */
-    private static final Duration LAST_WORD_MAX = Duration.ofSeconds(2);
+    private static final Duration LAST_WORD_MAX = Duration.ofMillis(500);
 
     private final Supplier<Optional<Broker>> own;
     private final Supplier<Optional<Member>> other;

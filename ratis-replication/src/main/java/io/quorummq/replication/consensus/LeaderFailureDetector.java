@@ -23,12 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects immediately that the leader's process has died, so that followers do not have to wait for Raft's election
+ * Detects that the leader's process has died or that the network to it has failed, so that followers do not have to wait for Raft's election
  * timeout.
  *
- * <p>Each follower keeps a call to the leader open. If that call breaks and the next one cannot connect, the follower
- * asks the other members whether they have lost the leader too. If a majority has, only the member with the longest log
- * starts an election. A leader that is unresponsive, or cut off from a single follower, is left to Raft's timeouts.
+ * <p>Each follower keeps a call to the leader open. A follower has lost the leader if that call breaks and the next one cannot connect, or if the leader is silent and its kernel answers no connection either. It then asks the other members whether they have lost the leader too. If a majority has, only the member with the longest log starts an election. A leader that is slow or paused, or cut off from a single follower, is left to Raft's timeouts.
  * This mechanism does not affect safety, because a candidate still needs a majority of the votes.
  */
 final class LeaderFailureDetector implements PeerService {
@@ -47,14 +45,21 @@ final class LeaderFailureDetector implements PeerService {
     private boolean calledAgain;
     private CompletableFuture<Void> lost = new CompletableFuture<>();
     private boolean asking;
+    private @Nullable CompletableFuture<Boolean> probe;
+    private boolean isCutOff;
 
     /** This node's view of its Raft group as a follower. */
     interface FollowerView {
         /**
-         * Returns the leader that this node follows, or empty if this node is the leader, a candidate, or not a voting
-         * member.
+         * Returns the leader that this node follows or has followed in this term, or empty if there is none or this node is not a voting member.
          */
         Optional<Member> leader();
+
+        /** Returns whether the leader has been silent for the configured election timeout, however far that has been raised. */
+        boolean isLeaderSilent();
+
+        /** Finds out in the background whether the packets between this node and the member are dropped. */
+        CompletableFuture<Boolean> isCutOffFrom(Member member);
 
         List<Member> members();
 
@@ -96,6 +101,8 @@ final class LeaderFailureDetector implements PeerService {
             call = null;
             leader = now;
             lost = new CompletableFuture<>();
+            probe = null;
+            isCutOff = false;
             if (last != null) {
                 last.cancel(true);
             }
@@ -104,6 +111,35 @@ final class LeaderFailureDetector implements PeerService {
         if (now != null && call == null) {
             callLeader(now);
         }
+        if (now != null && follower != null) {
+            checkNetwork(follower, now);
+        }
+    }
+
+    /** A leader that receives nothing still gets a few heartbeats through, so these do not end the probes. */
+    private void checkNetwork(FollowerView view, Member now) {
+        if (probe != null && probe.isDone()) {
+            var wasCutOff = isCutOff;
+            isCutOff = probe.join();
+            probe = null;
+            if (wasCutOff && !isCutOff) {
+                lost = new CompletableFuture<>();
+            }
+        }
+        if (probe == null && (isCutOff || view.isLeaderSilent())) {
+            probe = view.isCutOffFrom(now);
+        }
+        if (isCutOff && markLost()) {
+            electIfMajorityAgrees(view, now);
+        }
+    }
+
+    /** Returns whether the caller must ask the other members, because that is not already being done. */
+    private synchronized boolean markLost() {
+        lost.complete(null);
+        var wasAsking = asking;
+        asking = true;
+        return !wasAsking;
     }
 
     private void callLeader(Member now) {
@@ -130,12 +166,14 @@ final class LeaderFailureDetector implements PeerService {
                 }
                 return;
             }
-            lost.complete(null);
-            if (asking) {
+            if (!markLost()) {
                 return;
             }
-            asking = true;
         }
+        electIfMajorityAgrees(leaderless, from);
+    }
+
+    private void electIfMajorityAgrees(FollowerView leaderless, Member from) {
         var own = new LeaderlessMember(self, leaderless.lastEntry());
         var members = leaderless.members();
         var election = findOtherLeaderlessMembers(from, members).thenAccept(others -> {

@@ -1,17 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.core.ConnectProbe;
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.ratis.LeaderContact;
 import io.quorummq.replication.store.LogPosition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,8 +32,15 @@ final class RatisFollowerView implements LeaderFailureDetector.FollowerView {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final Membership membership;
+    private final Duration electionTimeout;
+    private volatile @Nullable Followed followed;
 
-    RatisFollowerView(RaftServer server, RaftServer.Division division, Membership membership) {
+    /** Ratis forgets the leader for a pre-vote, which leaves the term unchanged if it fails. */
+    private record Followed(RaftPeerId leader, long term) {}
+
+    RatisFollowerView(
+            RaftServer server, RaftServer.Division division, Membership membership, Duration electionTimeout) {
+        this.electionTimeout = electionTimeout;
         this.server = server;
         this.division = division;
         this.membership = membership;
@@ -35,11 +49,33 @@ final class RatisFollowerView implements LeaderFailureDetector.FollowerView {
     @Override
     public Optional<Member> leader() {
         var info = division.getInfo();
+        var term = info.getCurrentTerm();
         var leads = info.getLeaderId();
-        if (leads == null || !info.isFollower() || !membership.includesSelf()) {
-            return Optional.empty();
+        if (leads != null && info.isFollower()) {
+            followed = new Followed(leads, term);
         }
-        return Optional.ofNullable(division.getRaftConf().getPeer(leads)).map(RaftPeerConverter::member);
+        return Optional.ofNullable(followed)
+                .filter(known -> known.term() == info.getCurrentTerm() && !info.isLeader() && membership.includesSelf())
+                .map(known -> division.getRaftConf().getPeer(known.leader()))
+                .map(RaftPeerConverter::member);
+    }
+
+    @Override
+    public boolean isLeaderSilent() {
+        return division.getInfo().getLeaderId() == null
+                || LeaderContact.of(division).silence().compareTo(electionTimeout) >= 0;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isCutOffFrom(Member member) {
+        return isCutOffFrom(member, electionTimeout);
+    }
+
+    static CompletableFuture<Boolean> isCutOffFrom(Member member, Duration timeout) {
+        var address = NodeAddress.of(member.address());
+        return CompletableFuture.supplyAsync(
+                () -> ConnectProbe.isDropped(address.host(), address.port(), timeout),
+                task -> Threads.start("peer-probe", task));
     }
 
     @Override

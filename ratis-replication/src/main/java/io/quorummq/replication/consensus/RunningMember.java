@@ -68,6 +68,7 @@ final class RunningMember {
     private final SnapshotTransferHandler snapshotTransfers;
     private final ScheduledExecutorService ticks;
     private final ScheduledExecutorService lookups;
+    private final IsolationCheck isolation;
     private final GroupCloseDetector end = new GroupCloseDetector();
     private GroupCloseDetector.CloseReason verdict = GroupCloseDetector.CloseReason.GOING_ON;
 
@@ -115,6 +116,9 @@ final class RunningMember {
         division = server.getDivision(group.getGroupId());
         timeouts = ElectionTimeouts.install(shard, division, ticker);
         pauses = new ProcessPauseMonitor(server, timeouts);
+        var timeout = node.settings().electionTimeoutMin();
+        isolation = new IsolationCheck(
+                node.self().id(), timeout, member -> RatisFollowerView.isCutOffFrom(member, timeout));
         client = new GroupClient(writer, lasting, server, division, lag);
         membership = client.membership();
         time = timekeeping();
@@ -193,7 +197,8 @@ final class RunningMember {
     }
 
     RatisFollowerView followerView() {
-        return new RatisFollowerView(PacedGrpc.guarded(server), division, membership);
+        return new RatisFollowerView(
+                PacedGrpc.guarded(server), division, membership, node.settings().electionTimeoutMin());
     }
 
     void close() throws IOException {
@@ -228,7 +233,9 @@ final class RunningMember {
     private void tick() {
         try {
             checkEnd();
-            timeouts.update(LeaderContact.of(division));
+            var contact = LeaderContact.of(division);
+            timeouts.update(contact);
+            fenceIfIsolated(contact);
             leaderRole.leadership().ifPresent(leadership -> leadership.log().fenceIfOverdue());
             fenceIfMajorityIsLost();
             leaderRole.stepDownIfStuck();
@@ -263,6 +270,13 @@ final class RunningMember {
             leaderRole
                     .leadership()
                     .ifPresent(leadership -> leadership.log().fence("a majority of the members does not respond"));
+        }
+    }
+
+    private void fenceIfIsolated(LeaderContact contact) {
+        var leadership = leaderRole.leadership();
+        if (isolation.isIsolated(leadership.isPresent() ? contact.silence() : Duration.ZERO, membership.members())) {
+            leadership.ifPresent(ended -> ended.log().fence("the network has cut this node off from the majority"));
         }
     }
 

@@ -66,7 +66,7 @@ final class LeaderFailureDetectorTest {
         group.get(0).breakCalls();
 
         assertThat(candidates()).isEmpty();
-        nodes.values().forEach(node -> node.watch.poll());
+        poll();
         group.get(0).dies();
         assertThat(candidates()).hasSize(1);
     }
@@ -87,9 +87,8 @@ final class LeaderFailureDetectorTest {
     void doesNotMonitorLeaderOfOlderVersion() {
         var group = group(3, false);
 
-        nodes.values().forEach(node -> node.watch.poll());
+        poll();
         group.get(0).dies();
-
         assertThat(group.get(0).calls).isEqualTo(2);
         assertThat(candidates()).isEmpty();
     }
@@ -102,6 +101,53 @@ final class LeaderFailureDetectorTest {
                 .failsWithin(Duration.ofSeconds(1))
                 .withThrowableThat()
                 .withCauseInstanceOf(PeerRejectedException.class);
+    }
+
+    @Test
+    void leaderWhosePacketsAreDroppedIsReplacedEvenIfAHeartbeatGetsThrough() {
+        var followers = group(3).subList(1, 3);
+        for (var node : followers) {
+            node.hearsLeader = false;
+            node.isDropped = true;
+        }
+        poll();
+        followers.forEach(node -> node.hearsLeader = true);
+
+        poll();
+
+        assertThat(candidates()).hasSize(1);
+    }
+
+    @Test
+    void silentLeaderWhoseKernelAnswersIsLeftToRaft() {
+        group(3).forEach(node -> node.hearsLeader = false);
+
+        poll();
+        poll();
+
+        assertThat(candidates()).isEmpty();
+    }
+
+    @Test
+    void followersThatAreCutOffAtDifferentTimesStartNoElection() {
+        var group = group(3);
+        for (var node : List.of(group.get(1), group.get(2), group.get(1))) {
+            node.hearsLeader = false;
+            node.isDropped = true;
+            poll();
+            poll();
+            node.hearsLeader = true;
+            node.isDropped = false;
+            poll();
+            poll();
+            group.subList(1, 3).forEach(Node::breakCalls); // The questions time out.
+        }
+
+        assertThat(candidates()).isEmpty();
+    }
+
+    private void poll() {
+        nodes.values().forEach(node -> node.watch.poll());
     }
 
     private List<Node> candidates() {
@@ -140,6 +186,8 @@ final class LeaderFailureDetectorTest {
         boolean alive = true;
         boolean knowsTheService = true;
         boolean stands;
+        boolean hearsLeader = true;
+        boolean isDropped;
         int calls;
 
         Node(Member member) {
@@ -181,6 +229,16 @@ final class LeaderFailureDetectorTest {
         @Override
         public Optional<Member> leader() {
             return Optional.ofNullable(leader);
+        }
+
+        @Override
+        public boolean isLeaderSilent() {
+            return !hearsLeader;
+        }
+
+        @Override
+        public CompletableFuture<Boolean> isCutOffFrom(Member other) {
+            return CompletableFuture.completedFuture(isDropped);
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.gateway.Gateway;
+import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.identity.Member;
@@ -12,6 +13,7 @@ import io.quorummq.replication.leadership.ReplicaLag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
@@ -56,7 +58,7 @@ public final class ClientRouter implements NodeService {
 
     @Override
     public void attach(Shard shard) {
-        routes.add(new ShardRoute(shard, gateway, this::check, nanoTicker));
+        routes.add(new ShardRoute(shard, gateway, new PromptChecks(), nanoTicker));
         updateAtNextChange(shard);
     }
 
@@ -70,12 +72,6 @@ public final class ClientRouter implements NodeService {
             updateAtNextChange(shard);
             updateSoon();
         });
-    }
-
-    private CompletableFuture<RelayCheck> check(Member leader) {
-        var check = relayPorts.check(leader);
-        BackgroundTasks.whenDone(check, (result, failure) -> updateSoon());
-        return check;
     }
 
     private void updateSoon() {
@@ -134,5 +130,20 @@ public final class ClientRouter implements NodeService {
         isReady = false;
         timer.shutdownNow();
         routes.forEach(ShardRoute::close);
+    }
+
+    /** Opens a route as soon as its check has completed, because clients are waiting for it. */
+    private final class PromptChecks implements RelayChecks {
+        @Override
+        public CompletableFuture<RelayCheck> check(Member leader) {
+            var check = relayPorts.check(leader);
+            BackgroundTasks.whenDone(check, (result, failure) -> updateSoon());
+            return check;
+        }
+
+        @Override
+        public CompletableFuture<Optional<String>> checkBlocked(Member leader, Route.Relay relay) {
+            return relayPorts.checkBlocked(leader, relay);
+        }
     }
 }

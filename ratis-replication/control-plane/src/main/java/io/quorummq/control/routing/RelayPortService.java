@@ -7,6 +7,7 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.RelaySettings;
+import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.NodeAddress;
@@ -14,13 +15,14 @@ import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Opens this node's relay port, names it to other nodes, and checks theirs. The response is the port number in decimal,
  * or a text that names the port and says why it is not open.
  */
-public final class RelayPortService implements PeerService, NodeService {
+public final class RelayPortService implements PeerService, NodeService, RelayChecks {
     private static final String NAME = "relay-port";
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
 
@@ -62,10 +64,24 @@ public final class RelayPortService implements PeerService, NodeService {
         return CompletableFuture.completedFuture(response.getBytes(UTF_8));
     }
 
-    /** Asks the leader for its relay port and connects to it. The future never fails. */
-    CompletableFuture<RelayCheck> check(Member leader) {
+    @Override
+    public CompletableFuture<Optional<String>> checkBlocked(Member leader, Route.Relay relay) {
+        var problem = unreachable(leader, new NodeAddress(relay.host(), relay.port()), "connections time out");
+        return gateway.isDropped(relay)
+                .thenCompose(isDropped -> isDropped
+                        ? askForPort(leader).thenApply(response -> Optional.of(problem))
+                        : CompletableFuture.completedFuture(Optional.<String>empty()))
+                .exceptionally(silentLeader -> Optional.empty());
+    }
+
+    private CompletableFuture<byte[]> askForPort(Member leader) {
+        return peers.call(leader.peerAddress(), NAME, new byte[0], RESPONSE_MAX);
+    }
+
+    @Override
+    public CompletableFuture<RelayCheck> check(Member leader) {
         open();
-        return peers.call(leader.peerAddress(), NAME, new byte[0], RESPONSE_MAX)
+        return askForPort(leader)
                 .thenCompose(response -> probe(leader, new String(response, UTF_8)))
                 .exceptionally(failure -> failed(leader, FutureFailure.cause(failure)));
     }
@@ -79,8 +95,12 @@ public final class RelayPortService implements PeerService, NodeService {
         return gateway.probe(endpoint.host(), endpoint.port())
                 .thenApply(failure -> failure.isEmpty()
                         ? new RelayCheck.Reachable(endpoint.port())
-                        : new RelayCheck.Unreachable("the relay port " + endpoint + " of the leader " + leader.label()
-                                + " is unreachable (" + failure.get() + "); check that the firewall allows it"));
+                        : new RelayCheck.Unreachable(unreachable(leader, endpoint, failure.get())));
+    }
+
+    private static String unreachable(Member leader, NodeAddress endpoint, String reason) {
+        return "the relay port " + endpoint + " of the leader " + leader.label() + " is unreachable (" + reason
+                + "); check that the firewall allows it";
     }
 
     private static RelayCheck failed(Member leader, Throwable failure) {

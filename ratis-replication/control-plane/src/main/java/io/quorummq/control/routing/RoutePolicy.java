@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoutePolicy {
     private static final Duration RECHECK_PAUSE = Duration.ofSeconds(5);
+    private static final Duration BLOCKED_CHECK_PAUSE = Duration.ofSeconds(1);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     /** How long the checks of a new leader may fail before the clients that wait for it are dropped. */
@@ -27,19 +27,14 @@ final class RoutePolicy {
     /** The same for a leader whose relay port has worked, because closing the gateway interrupts working clients. */
     private static final Duration FAILING_WHILE_RELAYING_MAX = Duration.ofSeconds(10);
 
-    private final Function<Member, CompletableFuture<RelayCheck>> checks;
+    private final RelayChecks checks;
     private final LongSupplier nanoTicker;
     private Route route = Route.CLOSED;
     private Optional<String> problem = Optional.empty();
     private @Nullable RemoteLeader remote;
     private long ledTerm = -1;
 
-    /**
-     * Creates the policy.
-     *
-     * @param checks starts a check of the given leader; the future must complete normally within a few seconds
-     */
-    RoutePolicy(Function<Member, CompletableFuture<RelayCheck>> checks, LongSupplier nanoTicker) {
+    RoutePolicy(RelayChecks checks, LongSupplier nanoTicker) {
         this.checks = checks;
         this.nanoTicker = nanoTicker;
     }
@@ -86,6 +81,7 @@ final class RoutePolicy {
         }
         if (remote != null && view.hasLeader()) {
             remote.checkIfDue(nanoTicker.getAsLong());
+            remote.closeIfBlocked(nanoTicker.getAsLong());
         }
     }
 
@@ -101,6 +97,8 @@ final class RoutePolicy {
         private @Nullable CompletableFuture<RelayCheck> pending;
         private OptionalLong failingSince = OptionalLong.empty();
         private long checkAt = nanoTicker.getAsLong();
+        private @Nullable CompletableFuture<Optional<String>> pendingBlocked;
+        private long checkBlockedAt = checkAt + BLOCKED_CHECK_PAUSE.toNanos();
 
         RemoteLeader(Member leader, long term) {
             this.leader = leader;
@@ -113,13 +111,29 @@ final class RoutePolicy {
 
         void checkIfDue(long now) {
             if (pending == null && now - checkAt >= 0) {
-                pending = checks.apply(leader);
+                pending = checks.check(leader);
             }
             if (pending != null && pending.isDone()) {
                 var result = pending.join();
                 pending = null;
                 checkAt = now + (result instanceof RelayCheck.Reachable ? RECHECK_PAUSE : RETRY_PAUSE).toNanos();
                 apply(result, now);
+            }
+        }
+
+        /** Dropped packets stall the relayed clients too, so there are no working clients to protect. */
+        void closeIfBlocked(long now) {
+            if (pendingBlocked == null && now - checkBlockedAt >= 0 && route instanceof Route.Relay relay) {
+                pendingBlocked = checks.checkBlocked(leader, relay);
+            }
+            if (pendingBlocked != null && pendingBlocked.isDone()) {
+                var blocked = pendingBlocked.join();
+                pendingBlocked = null;
+                checkBlockedAt = now + BLOCKED_CHECK_PAUSE.toNanos();
+                if (blocked.isPresent()) {
+                    close(blocked.get());
+                    checkAt = now;
+                }
             }
         }
 

@@ -6,13 +6,10 @@ import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.GroupView;
-import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.ReplicaLag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,11 +27,7 @@ final class ShardRoute {
     private Route route = Route.CLOSED;
     private volatile Optional<String> problem = Optional.empty();
 
-    ShardRoute(
-            Shard shard,
-            Gateway gateway,
-            Function<Member, CompletableFuture<RelayCheck>> checks,
-            LongSupplier nanoTicker) {
+    ShardRoute(Shard shard, Gateway gateway, RelayChecks checks, LongSupplier nanoTicker) {
         this.shard = shard;
         this.gateway = gateway;
         readiness = new Readiness(nanoTicker);

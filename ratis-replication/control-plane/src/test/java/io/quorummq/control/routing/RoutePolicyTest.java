@@ -33,10 +33,19 @@ final class RoutePolicyTest {
     private final List<CompletableFuture<RelayCheck>> started = new ArrayList<>();
     private long nanos = -ofSeconds(7).toNanos();
     private RelayCheck result = REACHABLE;
+    private Optional<String> dropped = Optional.empty();
     private final RoutePolicy policy = new RoutePolicy(
-            leader -> {
-                started.add(new CompletableFuture<>());
-                return started.get(started.size() - 1);
+            new RelayChecks() {
+                @Override
+                public CompletableFuture<RelayCheck> check(Member leader) {
+                    started.add(new CompletableFuture<>());
+                    return started.get(started.size() - 1);
+                }
+
+                @Override
+                public CompletableFuture<Optional<String>> checkBlocked(Member leader, Route.Relay relay) {
+                    return CompletableFuture.completedFuture(dropped);
+                }
             },
             () -> nanos);
 
@@ -159,6 +168,21 @@ final class RoutePolicyTest {
 
         assertThat(during(STEP, leading(2))).containsExactly(LOCAL);
         assertThat(policy.problem()).isEmpty();
+    }
+
+    @Test
+    void droppedPacketsEndAWorkingRelayAtOnce() {
+        during(ofSeconds(2), following(N2, 1));
+        result = BLOCKED;
+        dropped = Optional.of("connections time out");
+
+        assertThat(during(ofMillis(1100), following(N2, 1))).endsWith(CLOSED);
+        assertThat(during(ofSeconds(20), following(N2, 1))).containsExactly(CLOSED);
+        assertThat(policy.problem()).isPresent();
+
+        result = REACHABLE;
+        dropped = Optional.empty();
+        assertThat(during(ofSeconds(2), following(N2, 1))).endsWith(TO_N2);
     }
 
     private static GroupView following(Member leader, long term) {

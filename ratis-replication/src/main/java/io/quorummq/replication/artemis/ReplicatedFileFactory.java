@@ -93,12 +93,12 @@ final class ReplicatedFileFactory implements SequentialFileFactory {
         return files.isFenced();
     }
 
-    /** Returns whether no file has any content, apart from the given one. */
-    boolean isEmptyExceptFor(String file) {
+    /** Returns the number of files that have any content. */
+    long nonEmptyFiles() {
         return listFiles(null).stream()
-                .filter(name -> !name.equals(file))
                 .flatMap(name -> find(name).stream())
-                .allMatch(found -> found.length() == 0);
+                .filter(found -> found.length() > 0)
+                .count();
     }
 
     /** Deletes all files. */

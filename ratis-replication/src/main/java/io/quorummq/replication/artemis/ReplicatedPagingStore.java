@@ -97,13 +97,13 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
                     || !isStarted()
                     || isDestroyed()
                     || isStorePaging()
-                    || getCurrentPage() == null
+                    || hasKeeper()
+                    || getFolder() == null
                     || InternalQueues.of(getAddress()).isPresent()) {
                 return;
             }
             try {
-                if (getFileFactory() instanceof ReplicatedFileFactory directory
-                        && directory.isEmptyExceptFor(PagingStoreFactoryNIO.ADDRESS_FILE)) {
+                if (getFileFactory() instanceof ReplicatedFileFactory directory && directory.nonEmptyFiles() == 1) {
                     var addressFile = directory.find(PagingStoreFactoryNIO.ADDRESS_FILE);
                     if (addressFile.isPresent()) {
                         released = directory;

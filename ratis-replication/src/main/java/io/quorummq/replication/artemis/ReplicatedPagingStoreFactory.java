@@ -86,7 +86,7 @@ final class ReplicatedPagingStoreFactory extends PagingStoreFactoryNIO {
         var stores = new ArrayList<PagingStore>();
         for (var directory : directories(errors.files())) {
             var files = newFileFactory(directory.substring(PAGES.length() + 1));
-            if (files.find(ADDRESS_FILE).isEmpty() && files.isEmptyExceptFor(ADDRESS_FILE)) {
+            if (files.nonEmptyFiles() == 0) {
                 files.deleteAll();
                 continue;
             }

@@ -69,8 +69,10 @@ final class LeaderFailureDetector implements PeerService {
         /**
          * Starts an election to replace the given leader, without waiting for its heartbeats to time out. Does nothing
          * if another node has become the leader in the meantime.
+         *
+         * @return false if this node cannot ask for one, as when it is already a candidate
          */
-        void startElectionToReplace(Member lostLeader);
+        boolean startElectionToReplace(Member lostLeader);
     }
 
     /** A member that has lost the leader, with the position of its last log entry. */
@@ -179,8 +181,9 @@ final class LeaderFailureDetector implements PeerService {
         var election = findOtherLeaderlessMembers(from, members).thenAccept(others -> {
             if (others.size() + 1 > members.size() / 2
                     && others.stream().allMatch(other -> LeaderlessMember.BY_LOG.compare(own, other) > 0)) {
-                LOG.info("Shard {}: leader {} is down; starting an election", shard, from.label());
-                leaderless.startElectionToReplace(from);
+                if (leaderless.startElectionToReplace(from)) {
+                    LOG.info("Shard {}: leader {} is down; starting an election", shard, from.label());
+                }
             }
         });
         BackgroundTasks.whenDone(election, (done, failed) -> {

@@ -90,11 +90,13 @@ final class RatisFollowerView implements LeaderFailureDetector.FollowerView {
     }
 
     @Override
-    public void startElectionToReplace(Member lostLeader) {
+    public boolean startElectionToReplace(Member lostLeader) {
         var last = division.getRaftLog().getLastEntryTermIndex();
-        if (last != null) {
-            startElection(RaftPeerConverter.peerId(lostLeader.id()), last);
+        if (last == null || !division.getInfo().isFollower()) {
+            return false;
         }
+        startElection(RaftPeerConverter.peerId(lostLeader.id()), last);
+        return true;
     }
 
     /** Starts the first election of a new group. Does nothing if this member already knows a leader. */

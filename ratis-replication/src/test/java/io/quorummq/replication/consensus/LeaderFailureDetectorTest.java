@@ -252,9 +252,10 @@ final class LeaderFailureDetectorTest {
         }
 
         @Override
-        public void startElectionToReplace(Member lostLeader) {
+        public boolean startElectionToReplace(Member lostLeader) {
             assertThat(lostLeader).isEqualTo(leader);
             stands = true;
+            return true;
         }
     }
 }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Gateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
-    private static final Duration DROP_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration DROP_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int STOP_SECONDS_MAX = 3;
 

@@ -419,7 +419,7 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
     }
 
     /** Returns whether pages may be retained after all their messages were consumed. */
-    boolean hasKeeper() {
+    protected boolean hasKeeper() {
         return keeper != null;
     }
 
@@ -494,6 +494,11 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
      */
     public boolean isDeleted(PagedReference ref) {
         return isDeleted(ref.getPagedMessage().getPageNumber());
+    }
+
+    /** Returns whether the page lies between the first and the current one. A number outside them can be used again. */
+    public boolean spans(long page) {
+        return page >= getFirstPage() && page <= getCurrentWritingPage();
     }
 
     boolean isDeleted(long page) {

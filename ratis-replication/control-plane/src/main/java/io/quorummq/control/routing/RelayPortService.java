@@ -64,13 +64,15 @@ public final class RelayPortService implements PeerService, NodeService, RelayCh
         return CompletableFuture.completedFuture(response.getBytes(UTF_8));
     }
 
+    /** Probes before and after the response, because an outage of all ports may have ended just before it. */
     @Override
     public CompletableFuture<Optional<String>> checkBlocked(Member leader, Route.Relay relay) {
         var problem = unreachable(leader, new NodeAddress(relay.host(), relay.port()), "connections time out");
         return gateway.isDropped(relay)
                 .thenCompose(isDropped -> isDropped
-                        ? askForPort(leader).thenApply(response -> Optional.of(problem))
-                        : CompletableFuture.completedFuture(Optional.<String>empty()))
+                        ? askForPort(leader).thenCompose(response -> gateway.isDropped(relay))
+                        : CompletableFuture.completedFuture(false))
+                .thenApply(isBlocked -> isBlocked ? Optional.of(problem) : Optional.<String>empty())
                 .exceptionally(silentLeader -> Optional.empty());
     }
 

@@ -121,7 +121,7 @@ final class RoutePolicy {
             }
         }
 
-        /** Dropped packets stall the relayed clients too, so there are no working clients to protect. */
+        /** Does not wait for further checks, because dropped packets usually stall the relayed clients too. */
         void closeIfBlocked(long now) {
             if (pendingBlocked == null && now - checkBlockedAt >= 0 && route instanceof Route.Relay relay) {
                 pendingBlocked = checks.checkBlocked(leader, relay);
@@ -141,6 +141,7 @@ final class RoutePolicy {
             var isRelaying = route instanceof Route.Relay;
             if (result instanceof RelayCheck.Reachable reachable) {
                 failingSince = OptionalLong.empty();
+                pendingBlocked = null;
                 problem = Optional.empty();
                 route = Route.relay(leader.host(), reachable.port());
             } else if (result instanceof RelayCheck.Unreachable unreachable) {

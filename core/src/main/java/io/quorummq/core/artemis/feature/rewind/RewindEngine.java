@@ -146,7 +146,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private void readPage(RecordInfo record) {
         var page = RetainedPageJournal.page(record);
         var retention = storedRetention(page.queueId());
-        if (retention == null) {
+        if (retention == null || !retention.store().spans(page.number())) {
             orphans.add(record.id);
         } else {
             retention.loaded(page);
@@ -157,8 +157,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private void readLeft(RecordInfo record) {
         var left = RetainedPageJournal.left(record);
         var retention = storedRetention(left.queueId());
-        // The number of a deleted page can be used again.
-        if (retention == null || left.page() < retention.store().getFirstPage()) {
+        if (retention == null || !retention.store().spans(left.page())) {
             orphans.add(record.id);
         } else {
             retention.loaded(left);

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
-import io.quorummq.core.ConnectProbe;
-import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.identity.Member;
-import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.ConnectProbe;
 import io.quorummq.replication.ratis.LeaderContact;
 import io.quorummq.replication.store.LogPosition;
 import java.io.IOException;
@@ -68,14 +66,7 @@ final class RatisFollowerView implements LeaderFailureDetector.FollowerView {
 
     @Override
     public CompletableFuture<Boolean> isCutOffFrom(Member member) {
-        return isCutOffFrom(member, electionTimeout);
-    }
-
-    static CompletableFuture<Boolean> isCutOffFrom(Member member, Duration timeout) {
-        var address = NodeAddress.of(member.address());
-        return CompletableFuture.supplyAsync(
-                () -> ConnectProbe.isDropped(address.host(), address.port(), timeout),
-                task -> Threads.start("peer-probe", task));
+        return ConnectProbe.isDropped(member.peerAddress(), electionTimeout);
     }
 
     @Override

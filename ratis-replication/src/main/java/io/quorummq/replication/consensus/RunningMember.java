@@ -9,6 +9,7 @@ import io.quorummq.replication.leadership.DamagedLeaderMonitor;
 import io.quorummq.replication.leadership.LeaderRole;
 import io.quorummq.replication.leadership.LogWriter;
 import io.quorummq.replication.leadership.ReplicaLag;
+import io.quorummq.replication.peer.ConnectProbe;
 import io.quorummq.replication.ratis.CloseTimeoutException;
 import io.quorummq.replication.ratis.ElectionTimeouts;
 import io.quorummq.replication.ratis.FollowerLag;
@@ -118,7 +119,7 @@ final class RunningMember {
         pauses = new ProcessPauseMonitor(server, timeouts);
         var timeout = node.settings().electionTimeoutMin();
         isolation = new IsolationCheck(
-                node.self().id(), timeout, member -> RatisFollowerView.isCutOffFrom(member, timeout));
+                node.self().id(), timeout, member -> ConnectProbe.isDropped(member.peerAddress(), timeout));
         client = new GroupClient(writer, lasting, server, division, lag);
         membership = client.membership();
         time = timekeeping();

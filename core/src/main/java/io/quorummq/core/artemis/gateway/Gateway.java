@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
-import io.quorummq.core.ConnectProbe;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
@@ -33,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Gateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
-    private static final Duration DROP_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int STOP_SECONDS_MAX = 3;
 
@@ -127,15 +125,6 @@ public final class Gateway implements AutoCloseable {
         return client == null
                 ? CompletableFuture.completedFuture(Optional.of("this node has no relay settings"))
                 : client.probe(new Route.Relay(host, port));
-    }
-
-    /**
-     * Returns whether the packets to a relay port are dropped. This costs far less than {@link #probe}, and does not depend
-     * on how busy the other node is.
-     */
-    public CompletableFuture<Boolean> isDropped(Route.Relay target) {
-        return CompletableFuture.supplyAsync(
-                () -> ConnectProbe.isDropped(target.host(), target.port(), DROP_TIMEOUT), network::runBlocking);
     }
 
     /** Closes the connections that the given node relays to the local engine of shard 0. */

@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.ConnectProbe;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RelayPortService implements PeerService, NodeService, RelayChecks {
     private static final String NAME = "relay-port";
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
 
     /** How every release rejects a call to a service that it does not have. */
@@ -67,10 +69,11 @@ public final class RelayPortService implements PeerService, NodeService, RelayCh
     /** Probes before and after the response, because an outage of all ports may have ended just before it. */
     @Override
     public CompletableFuture<Optional<String>> checkBlocked(Member leader, Route.Relay relay) {
-        var problem = unreachable(leader, new NodeAddress(relay.host(), relay.port()), "connections time out");
-        return gateway.isDropped(relay)
+        var endpoint = new NodeAddress(relay.host(), relay.port());
+        var problem = unreachable(leader, endpoint, "connections time out");
+        return ConnectProbe.isDropped(endpoint, CONNECT_MAX)
                 .thenCompose(isDropped -> isDropped
-                        ? askForPort(leader).thenCompose(response -> gateway.isDropped(relay))
+                        ? askForPort(leader).thenCompose(response -> ConnectProbe.isDropped(endpoint, CONNECT_MAX))
                         : CompletableFuture.completedFuture(false))
                 .thenApply(isBlocked -> isBlocked ? Optional.of(problem) : Optional.<String>empty())
                 .exceptionally(silentLeader -> Optional.empty());

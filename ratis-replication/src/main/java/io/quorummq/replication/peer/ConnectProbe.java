@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core;
+package io.quorummq.replication.peer;
 
+import io.quorummq.core.thread.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
@@ -9,6 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +28,14 @@ public final class ConnectProbe {
 
     /**
      * Returns whether the packets to or from a port are dropped. A refusal is an answer, and a local error gives false.
-     * Blocks for up to the timeout, over the first half of which the attempts are spread.
+     * Takes up to the timeout, over the first half of which the attempts are spread.
      */
-    public static boolean isDropped(String host, int port, Duration timeout) {
+    public static CompletableFuture<Boolean> isDropped(NodeAddress port, Duration timeout) {
+        return CompletableFuture.supplyAsync(
+                () -> isDropped(port.host(), port.port(), timeout), task -> Threads.start("connect-probe", task));
+    }
+
+    private static boolean isDropped(String host, int port, Duration timeout) {
         var attempts = new ArrayList<SocketChannel>();
         try (var selector = Selector.open()) {
             var address = new InetSocketAddress(host, port);

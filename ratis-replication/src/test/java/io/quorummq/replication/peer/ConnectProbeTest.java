@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core;
+package io.quorummq.replication.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,6 +40,8 @@ final class ConnectProbeTest {
 
     private static boolean isDropped(ServerSocket port) {
         return ConnectProbe.isDropped(
-                port.getInetAddress().getHostAddress(), port.getLocalPort(), Duration.ofMillis(200));
+                        new NodeAddress(port.getInetAddress().getHostAddress(), port.getLocalPort()),
+                        Duration.ofMillis(200))
+                .join();
     }
 }

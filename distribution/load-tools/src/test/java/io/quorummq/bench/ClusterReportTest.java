@@ -46,7 +46,9 @@ final class ClusterReportTest {
                  "backlog": {"outageMedianMillis": 900, "outageMillis": [700, 900, 1500], "ratio": 1.5,
                              "leaderHeapBytes": 62914560,
                              "firstDeliveryMedianMillis": 1200, "firstDeliveryMillis": [1000, 1200, 1900],
-                             "sent": 10000, "received": 9999, "exactlyOnce": false}}
+                             "sent": 10000, "received": 9999, "exactlyOnce": false},
+                 "deadLetters": {"outageMedianMillis": 600, "outageMillis": [900, 500, 600], "ratio": 1.0,
+                                 "leaderHeapBytes": 41943040}}
                 """);
     }
 

@@ -93,7 +93,10 @@ public final class Main {
         all.put("publish", () -> new PublishCommand(cmq(), System.in));
         all.put("trace", () -> new TraceCommand(cmq()));
         all.put("connections", () -> new ConnectionsCommand(cmq()));
-        all.put("definitions", () -> new DefinitionsCommand(cmq(), new PeerConnector(), System.in, RANDOM));
+        all.put(
+                "definitions",
+                () -> new DefinitionsCommand(
+                        cmq(), new PeerConnector(), System.in, RANDOM, ConfirmationPrompt.ofTerminal()));
         all.put("credential", () -> new CredentialCommand(new PeerConnector(), RANDOM));
         all.put("cluster", () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, Poller.SYSTEM));
         all.put("shard", () -> new ShardCommand(new PeerConnector(), Poller.SYSTEM));

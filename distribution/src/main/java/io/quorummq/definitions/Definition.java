@@ -4,6 +4,7 @@ package io.quorummq.definitions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.json.Json;
+import io.quorummq.rest.api.AttributeSchemas;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of one queue, topic, subscription or user, as exported to or imported from a definitions file. The
+ * The definition of one queue, topic, subscription, user or tenant, as exported to or imported from a definitions file. The
  * constructor throws {@link IllegalArgumentException} for invalid members.
  *
  * @param line the line on which the definition begins in its file; 0 if it was read from a node
@@ -26,18 +27,21 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
     static final String NONE = "none";
 
     private static final Set<String> LISTS = Set.of("filterTag", "bindingKey", "roles");
-    private static final Set<String> FLAGS =
-            Set.of("nonDestructive", "exclusive", "trace", "orderedGroups", "ordered", "includeMetadata", "signed");
+    private static final Set<String> FLAGS = Set.of(
+            "nonDestructive", "exclusive", "trace", "orderedGroups", "ordered", "includeMetadata", "signed", "spread");
 
     Definition {
         var allowed = section.members();
         var checked = new LinkedHashMap<String, Object>();
-        members.forEach((name, value) -> {
+        members.forEach((given, value) -> {
+            var name = AttributeSchemas.cmqName(given);
             if (!allowed.contains(name)) {
-                throw new IllegalArgumentException("a " + section.noun() + " has no member '" + name + "'; allowed: "
+                throw new IllegalArgumentException("a " + section.noun() + " has no member '" + given + "'; allowed: "
                         + String.join(", ", allowed));
             }
-            checked.put(name, checked(name, normalizeNumbers(value)));
+            if (checked.put(name, checked(name, inCmqForm(name, normalizeNumbers(value)))) != null) {
+                throw new IllegalArgumentException(name + " is given twice");
+            }
         });
         for (var key : section.keys()) {
             if (!(checked.get(key) instanceof String)) {
@@ -69,6 +73,21 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
             return members;
         }
         return value instanceof Double number && number == Math.rint(number) ? (Object) number.longValue() : value;
+    }
+
+    /** Converts a value that is written as in the REST API. */
+    private static @Nullable Object inCmqForm(String name, @Nullable Object value) {
+        if (value instanceof Map<?, ?> policy && policy.containsKey("queue")) {
+            var members = new LinkedHashMap<Object, @Nullable Object>(policy);
+            members.put(QueueImportPlanner.DEAD_LETTER_QUEUE, members.remove("queue"));
+            var age = members.remove("maxAgeSeconds");
+            if (age != null) {
+                members.put("maxTimeToLive", age);
+            }
+            members.putIfAbsent("policy", age == null ? 0L : 1L);
+            return members;
+        }
+        return value instanceof String text ? AttributeSchemas.cmqValue(name, text) : value;
     }
 
     private static Object checked(String name, @Nullable Object value) {

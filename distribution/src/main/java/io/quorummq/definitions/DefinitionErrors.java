@@ -13,8 +13,9 @@ final class DefinitionErrors {
 
     private final List<String> found = new ArrayList<>();
 
+    /** Adds an error. The line is 0 if the error is about an object that the file lacks. */
     void add(int line, @Nullable String fault) {
-        found.add("line " + line + ": " + fault);
+        found.add((line == 0 ? "" : "line " + line + ": ") + fault);
     }
 
     void requireNone() {

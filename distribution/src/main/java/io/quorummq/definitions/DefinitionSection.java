@@ -2,7 +2,9 @@
 package io.quorummq.definitions;
 
 import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.tenant.Quota;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +19,14 @@ enum DefinitionSection {
             "topicName subscriptionName",
             "protocol endpoint filterTag bindingKey notifyStrategy notifyContentFormat deadLetterQueueName"
                     + " ordered includeMetadata signed signatureKey"),
-    USERS("user", "secretId", "roles secretKey olderKey near");
+    USERS("user", "secretId", "roles secretKey olderKey near"),
+    TENANTS(
+            "tenant",
+            "tenantName",
+            "spread " + Stream.of(Quota.values()).map(Quota::parameter).collect(Collectors.joining(" ")));
+
+    /** The sections that describe the objects of one tenant. */
+    static final List<DefinitionSection> OF_A_TENANT = List.of(QUEUES, TOPICS, SUBSCRIPTIONS, USERS);
 
     static final String POLICY = "deadLetterPolicy";
 

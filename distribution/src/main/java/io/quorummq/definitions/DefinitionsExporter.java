@@ -6,12 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.PagedListAction;
 import io.quorummq.cmqclient.ResponseRow;
-import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +26,45 @@ public final class DefinitionsExporter {
         this.client = client;
     }
 
-    /** Exports the cluster's definitions together with the given users, including their keys if requested. */
-    public static Definitions of(CmqClient client, List<Credential> users, boolean hasSecrets) {
+    /** Works like {@link #of} for every tenant. */
+    public static Definitions ofAllTenants(CmqClient client, @Nullable List<User> users, boolean hasSecrets) {
+        var all = new Definitions();
+        for (var tenant : tenants(client)) {
+            var own = users == null
+                    ? null
+                    : users.stream()
+                            .filter(user -> user.tenant().equals(tenant.name()))
+                            .toList();
+            all.put(tenant, of(client.actingFor(tenant.name()), own, hasSecrets));
+        }
+        return all;
+    }
+
+    /** Returns the tenants with all of their limits, including those that are not set. */
+    static List<Definition> tenants(CmqClient client) {
+        return PagedListAction.TENANTS.all(client.actingFor(null), Map.of()).stream()
+                .map(row -> Definition.of(DefinitionSection.TENANTS, row.members())
+                        .withDefaults(TenantImportPlanner.DEFAULTS))
+                .toList();
+    }
+
+    /**
+     * Exports the objects of the tenant for which the client acts.
+     *
+     * @param users the tenant's users, or null to leave out their list
+     */
+    public static Definitions of(CmqClient client, @Nullable List<User> users, boolean hasSecrets) {
         var export = new DefinitionsExporter(client);
+        Stream.of(DefinitionSection.QUEUES, DefinitionSection.TOPICS, DefinitionSection.SUBSCRIPTIONS)
+                .forEach(export.definitions::open);
         export.addQueues();
         PagedListAction.TOPICS.all(client, Map.of()).forEach(export::addTopic);
-        users.stream()
-                .sorted(Comparator.comparing(Credential::secretId))
-                .forEach(user -> export.addUser(user, hasSecrets));
+        if (users != null) {
+            export.definitions.open(DefinitionSection.USERS);
+            users.stream()
+                    .sorted(Comparator.comparing(User::secretId))
+                    .forEach(user -> export.addUser(user, hasSecrets));
+        }
         return export.definitions;
     }
 
@@ -45,7 +76,7 @@ public final class DefinitionsExporter {
                 if (queue.is("governed")) {
                     members.putAll(attributes(queue.text("queueName")));
                 }
-                definitions.put(Definition.of(DefinitionSection.QUEUES, members));
+                definitions.put(Definition.of(DefinitionSection.QUEUES, members), queue.number("messages"));
             }
         }
     }
@@ -83,21 +114,22 @@ public final class DefinitionsExporter {
             if ("http".equals(members.get("protocol"))) {
                 members.putIfAbsent("deadLetterQueueName", Definition.NONE);
             }
-            definitions.put(Definition.of(DefinitionSection.SUBSCRIPTIONS, members));
+            definitions.put(
+                    Definition.of(DefinitionSection.SUBSCRIPTIONS, members),
+                    new ResponseRow(members).number("msgCount"));
         }
     }
 
-    private void addUser(Credential user, boolean hasSecrets) {
+    private void addUser(User user, boolean hasSecrets) {
         var members = new HashMap<String, @Nullable Object>();
         members.put("secretId", user.secretId());
         // A user who was never assigned roles gets no roles member in the file, so that an import does not permanently
         // grant all permissions.
-        var roles = user.roles();
-        members.put("roles", roles == null ? null : List.copyOf(roles));
+        members.put("roles", user.roles());
         user.near().ifPresent(near -> members.put("near", near));
         if (hasSecrets) {
-            members.put("secretKey", user.secretKey());
-            members.put("olderKey", user.olderKey());
+            members.put("secretKey", user.keys().get(0));
+            members.put("olderKey", user.hasOlderKey() ? user.keys().get(1) : null);
         }
         definitions.put(Definition.of(DefinitionSection.USERS, members));
     }

@@ -19,7 +19,9 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.CharacterCodingException;
 import java.util.LinkedHashMap;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reads and writes definitions as JSON. Equal definitions always produce identical bytes, so that the file can be kept
@@ -43,10 +45,18 @@ public final class DefinitionsFile {
     public static String text(Definitions definitions) throws IOException {
         var members = new LinkedHashMap<String, Object>();
         members.put(FORMAT_MEMBER, FORMAT);
-        for (var section : DefinitionSection.values()) {
+        if (definitions.isOfTenants()) {
             members.put(
-                    section.plural(),
-                    definitions.all(section).stream().map(Definition::members).toList());
+                    DefinitionSection.TENANTS.plural(),
+                    definitions.all(DefinitionSection.TENANTS).stream()
+                            .map(tenant -> {
+                                var entry = new LinkedHashMap<>(tenant.members());
+                                entry.putAll(lists(definitions.of(tenant)));
+                                return entry;
+                            })
+                            .toList());
+        } else {
+            members.putAll(lists(definitions));
         }
         var text = new StringWriter();
         try (var json = JSON.createGenerator(text)) {
@@ -58,6 +68,18 @@ public final class DefinitionsFile {
             Json.write(json, members);
         }
         return text + "\n";
+    }
+
+    private static Map<String, Object> lists(Definitions objects) {
+        var lists = new LinkedHashMap<String, Object>();
+        for (var section : DefinitionSection.OF_A_TENANT) {
+            if (objects.has(section)) {
+                lists.put(
+                        section.plural(),
+                        objects.all(section).stream().map(Definition::members).toList());
+            }
+        }
+        return lists;
     }
 
     /**
@@ -99,32 +121,65 @@ public final class DefinitionsFile {
             }
         }
         require(hasFormat, json, "\"format\": " + FORMAT + " is missing");
+        require(
+                !definitions.isOfTenants()
+                        || DefinitionSection.OF_A_TENANT.stream().noneMatch(definitions::has),
+                json,
+                "a file with tenants has no other lists; move them into the tenant default");
         require(json.nextToken() == null, json, "unexpected content after the JSON object");
     }
 
     private void readSection(String name, JsonParser json) throws IOException {
-        var section = Stream.of(DefinitionSection.values())
-                .filter(one -> one.plural().equals(name))
-                .findFirst();
-        if (section.isEmpty()) {
+        var section = find(name, List.of(DefinitionSection.values()));
+        if (section.isPresent()) {
+            readList(section.get(), definitions, json);
+        } else {
             faults.add(
                     json.currentTokenLocation().getLineNr(),
-                    "unknown member '" + name + "'; allowed: format, queues, topics, subscriptions, users");
+                    "unknown member '" + name + "'; allowed: format, queues, topics, subscriptions, users, tenants");
             json.skipChildren();
-            return;
         }
-        require(json.currentToken() == JsonToken.START_ARRAY, json, name + " is not a list");
+    }
+
+    private static Optional<DefinitionSection> find(String name, List<DefinitionSection> allowed) {
+        return allowed.stream().filter(one -> one.plural().equals(name)).findFirst();
+    }
+
+    private void readList(DefinitionSection section, Definitions into, JsonParser json) throws IOException {
+        require(json.currentToken() == JsonToken.START_ARRAY, json, section.plural() + " is not a list");
+        into.open(section);
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            require(json.currentToken() == JsonToken.START_OBJECT, json, "one of the " + name + " is not an object");
+            require(
+                    json.currentToken() == JsonToken.START_OBJECT,
+                    json,
+                    "one of the " + section.plural() + " is not an object");
             var line = json.currentTokenLocation().getLineNr();
             try {
-                definitions
-                        .put(new Definition(section.get(), line, Json.object(json)))
-                        .ifPresent(first -> faults.add(line, first + " is already defined on line " + first.line()));
+                var earlier = section == DefinitionSection.TENANTS
+                        ? readTenant(line, json)
+                        : into.put(new Definition(section, line, Json.object(json)));
+                earlier.ifPresent(first -> faults.add(line, first + " is already defined on line " + first.line()));
             } catch (IllegalArgumentException e) {
                 faults.add(line, e.getMessage());
             }
         }
+    }
+
+    /** Adds a tenant, and returns an earlier one of the same name. */
+    private Optional<Definition> readTenant(int line, JsonParser json) throws IOException {
+        var members = new LinkedHashMap<String, Object>();
+        var objects = new Definitions();
+        for (var name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+            var token = json.nextToken();
+            var section = find(name, DefinitionSection.OF_A_TENANT);
+            if (section.isPresent()) {
+                readList(section.get(), objects, json);
+            } else {
+                members.put(name, token.isNumeric() ? json.getNumberValue() : json.getValueAsString(""));
+                json.skipChildren();
+            }
+        }
+        return definitions.put(new Definition(DefinitionSection.TENANTS, line, members), objects);
     }
 
     private static void require(boolean isSo, JsonParser json, String otherwise) throws JsonParseException {

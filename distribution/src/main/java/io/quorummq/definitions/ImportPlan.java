@@ -2,78 +2,64 @@
 package io.quorummq.definitions;
 
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.core.CmqException;
-import io.quorummq.core.credential.CredentialException;
-import java.security.SecureRandom;
-import java.util.ArrayList;
+import io.quorummq.definitions.PlannedChange.ImportPhase;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Plans the changes that apply a definitions file to a cluster. All changes are planned before the first one is
- * applied, and objects that the file does not mention are never deleted.
- */
-public final class ImportPlan {
-    private final CmqClient client;
+/** The part of an import that concerns one tenant: what the file wants there, what exists, and what has to change. */
+final class ImportPlan {
+
+    /** The queues that every tenant has from its creation. */
+    static final List<String> BUILT_IN_QUEUES = List.of("DLQ", "ExpiryQueue");
+
+    private final DefinitionsImport whole;
+    private final @Nullable String tenant;
+    private final String prefix;
     private final Definitions wanted;
     private final Definitions present;
     private final Definitions after;
-    private final DefinitionErrors faults = new DefinitionErrors();
-    private final List<PlannedChange> changes = new ArrayList<>();
 
-    private ImportPlan(CmqClient client, Definitions wanted) {
-        this.client = client;
+    /**
+     * Creates an empty plan.
+     *
+     * @param tenant null for the caller's own
+     * @param prefix names the tenant in the description of each change
+     */
+    ImportPlan(
+            DefinitionsImport whole, @Nullable String tenant, String prefix, Definitions wanted, Definitions present) {
+        this.whole = whole;
+        this.tenant = tenant;
+        this.prefix = prefix;
         this.wanted = wanted;
-        this.present = DefinitionsExporter.of(client, List.of(), false);
+        this.present = present;
         this.after = wanted.mergedOver(present);
     }
 
-    /**
-     * Plans the changes for everything except users.
-     *
-     * @param mayCostMessages whether to allow attributes that would expire existing messages
-     */
-    public static ImportPlan of(CmqClient client, Definitions wanted, boolean mayCostMessages) {
-        var plan = new ImportPlan(client, wanted);
-        plan.planSection(DefinitionSection.QUEUES, new QueueImportPlanner(plan, client, mayCostMessages)::planChanges);
-        plan.planSection(DefinitionSection.TOPICS, new TopicImportPlanner(plan)::planChanges);
-        plan.planSection(DefinitionSection.SUBSCRIPTIONS, new SubscriptionImportPlanner(plan)::planChanges);
-        return plan;
+    Definitions wanted() {
+        return wanted;
     }
 
-    /**
-     * Adds the changes for users to the plan.
-     *
-     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}; evaluated only if needed
-     */
-    public void addUsers(UserRegistry users, BooleanSupplier hasPermissions, SecureRandom random) {
-        planSection(DefinitionSection.USERS, new UserImportPlanner(this, users, hasPermissions, random)::planChanges);
+    Definitions present() {
+        return present;
     }
 
-    /**
-     * Returns the changes in the order in which they must be applied. Throws
-     * {@link io.quorummq.core.ConfigurationException} if the file has any errors.
-     */
-    public List<PlannedChange> changes() {
-        faults.requireNone();
-        return changes.stream()
-                .sorted(Comparator.comparing(PlannedChange::turn))
-                .toList();
+    /** Returns the client, which then acts for this tenant. */
+    CmqClient client() {
+        return whole.client().actingFor(tenant);
     }
 
-    private void planSection(DefinitionSection section, Consumer<Definition> decide) {
-        for (var one : wanted.all(section)) {
-            try {
-                decide.accept(one);
-            } catch (IllegalArgumentException | CmqException | CredentialException e) {
-                faults.add(one.line(), one + ": " + e.getMessage());
-            }
-        }
+    void planSection(DefinitionSection section, Consumer<Definition> planner) {
+        wanted.all(section).forEach(one -> whole.check(one, () -> planner.accept(one)));
+    }
+
+    /** Reports an error about an object, which the file may lack. */
+    void reject(Definition object, String fault) {
+        var line = wanted.find(object.section(), object.name()).map(Definition::line);
+        whole.faults().add(line.orElse(0), prefix + object + ": " + fault);
     }
 
     Optional<Definition> findExisting(Definition named) {
@@ -94,28 +80,10 @@ public final class ImportPlan {
     }
 
     void add(ImportPhase turn, String text, Runnable make) {
-        changes.add(new PlannedChange(turn, text, make));
+        whole.add(new PlannedChange(turn, prefix + text, make));
     }
 
     void call(ImportPhase turn, String text, String action, Map<String, String> parameters) {
-        add(turn, text, () -> client.callAndWait(action, parameters));
-    }
-
-    /** A planned change and its description for the user. */
-    public record PlannedChange(ImportPhase turn, String text, Runnable make) {}
-
-    /**
-     * The phases of an import. Each depends on the objects created by the earlier ones. Permissions are changed last,
-     * because they may be the caller's own.
-     */
-    public enum ImportPhase {
-        TOPICS_OF_CMQ,
-        TOPICS,
-        QUEUES,
-        ATTRIBUTES,
-        DEAD_LETTER_POLICIES,
-        SUBSCRIPTIONS,
-        NEW_USERS,
-        RIGHTS
+        add(turn, text, () -> client().callAndWait(action, parameters));
     }
 }

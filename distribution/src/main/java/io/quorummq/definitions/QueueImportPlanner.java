@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.definitions;
 
-import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.extension.InternalQueues;
@@ -10,7 +9,7 @@ import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
-import io.quorummq.definitions.ImportPlan.ImportPhase;
+import io.quorummq.definitions.PlannedChange.ImportPhase;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.queue.AttributeParams;
 import java.util.Collections;
@@ -22,7 +21,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
  * Validates a queue in a definitions file and plans the changes that create or update it. A new queue is declared in
  * the same way as through JMS, so it has only the limits that the file specifies.
  */
-record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMessages) {
+record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
     static final String DEAD_LETTER_QUEUE = "deadLetterQueue";
     private static final String ACK_TIMEOUT = QueueAttribute.ACK_TIMEOUT.parameter();
 
@@ -158,7 +157,8 @@ record QueueImportPlanner(ImportPlan plan, CmqClient client, boolean mayCostMess
                 "0",
                 DefinitionSection.POLICY,
                 Definition.NONE);
-        var tooOld = client.previewQueueAttributes(queue.name(), asked).join().number("tooOldMsgNum");
+        var tooOld =
+                plan.client().previewQueueAttributes(queue.name(), asked).join().number("tooOldMsgNum");
         if (tooOld == 0) {
             return "";
         }

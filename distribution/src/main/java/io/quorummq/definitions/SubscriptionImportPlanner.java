@@ -4,7 +4,7 @@ package io.quorummq.definitions;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionTarget;
-import io.quorummq.definitions.ImportPlan.ImportPhase;
+import io.quorummq.definitions.PlannedChange.ImportPhase;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.subscription.FilterParams;
 import io.quorummq.rest.action.subscription.TargetParams;

@@ -5,7 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.topic.FilterType;
-import io.quorummq.definitions.ImportPlan.ImportPhase;
+import io.quorummq.definitions.PlannedChange.ImportPhase;
 import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.Map;

@@ -4,81 +4,62 @@ package io.quorummq.definitions;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
-import io.quorummq.definitions.ImportPlan.ImportPhase;
-import java.security.SecureRandom;
-import java.util.HashMap;
+import io.quorummq.definitions.PlannedChange.ImportPhase;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Validates a user in a definitions file and plans the changes that create or update it. An import never invalidates a
- * key that is currently valid.
+ * Validates the users of a tenant in a definitions file and plans the changes that create, update or delete them. An update
+ * never invalidates a key that is currently valid.
  */
-final class UserImportPlanner {
+record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant) {
+
     private static final List<String> UNLIMITED = List.of(Credential.ADMINISTRATOR);
-
-    private final ImportPlan plan;
-    private final UserRegistry users;
-    private final BooleanSupplier hasPermissions;
-    private final SecureRandom random;
-    private final Map<String, Credential> present = new HashMap<>();
-    private @Nullable Boolean hasRoles;
-
-    UserImportPlanner(ImportPlan plan, UserRegistry users, BooleanSupplier hasPermissions, SecureRandom random) {
-        this.plan = plan;
-        this.users = users;
-        this.hasPermissions = hasPermissions;
-        this.random = random;
-        users.list().forEach(user -> present.put(user.secretId(), user));
-    }
 
     /**
      * Returns a user's effective roles. A user who was never assigned roles has the same permissions as an
      * administrator.
      */
-    private static List<String> rolesOf(Credential user) {
-        var roles = user.roles();
-        return roles == null ? UNLIMITED : List.copyOf(roles);
+    private static List<String> rolesOf(User user) {
+        return Objects.requireNonNullElse(user.roles(), UNLIMITED);
     }
 
     void planChanges(Definition user) {
         var wanted = new Credential(
-                user.name(),
-                user.has("secretKey")
-                        ? user.text("secretKey")
-                        : Credential.generate(random).secretKey(),
-                user.has("olderKey") ? user.text("olderKey") : null,
-                user.has("roles") ? Set.copyOf(user.texts("roles")) : null);
-        // This also validates the name.
-        var near = wanted.withNear(user.text("near")).near();
-        var found = present.get(user.name());
-        if (found == null) {
-            add(user, wanted);
-            return;
+                        user.name(),
+                        user.has("secretKey") ? user.text("secretKey") : users.generateKey(),
+                        user.has("olderKey") ? user.text("olderKey") : null,
+                        user.has("roles") ? Set.copyOf(user.texts("roles")) : null)
+                .withTenant(tenant)
+                .withNear(user.text("near"));
+        users.claim(user.name(), tenant).ifPresentOrElse(found -> change(user, wanted, found), () -> add(user, wanted));
+    }
+
+    private void change(Definition user, Credential wanted, User found) {
+        if (user.has("near") && !wanted.near().equals(found.near())) {
+            set(user, "near=" + user.text("near"), new CredentialChange(null, false, null, user.text("near")));
         }
-        if (near.isPresent() && !found.withNear(near.get()).near().equals(found.near())) {
-            plan.add(
-                    ImportPhase.RIGHTS,
-                    "set " + user + " near=" + near.get(),
-                    () -> users.change(user.name(), new CredentialChange(null, false, null, near.get())));
+        if (user.has("secretKey") && !users.registry().hasKey(found, wanted.secretKey())) {
+            if (found.hasOlderKey()) {
+                throw CredentialException.twoKeys(user.name());
+            }
+            set(
+                    user,
+                    "secretKey (the previous key stays valid)",
+                    new CredentialChange(null, false, wanted.secretKey()));
         }
-        if (user.has("secretKey") && !found.keys().contains(wanted.secretKey())) {
-            var change = new CredentialChange(
-                    null, false, found.withKey(wanted.secretKey()).secretKey());
-            plan.add(
-                    ImportPhase.RIGHTS,
-                    "set " + user + " secretKey (the previous key stays valid)",
-                    () -> users.change(user.name(), change));
+        var roles = rolesOf(User.of(wanted));
+        if (user.has("roles") && !rolesOf(found).equals(roles) && storesRoles(wanted)) {
+            set(user, "roles=" + roles, new CredentialChange(roles, false, null));
         }
-        if (user.has("roles") && !rolesOf(found).equals(rolesOf(wanted)) && storesRoles(wanted)) {
-            plan.add(
-                    ImportPhase.RIGHTS,
-                    "set " + user + " roles=" + rolesOf(wanted),
-                    () -> users.change(user.name(), new CredentialChange(rolesOf(wanted), false, null)));
-        }
+    }
+
+    private void set(Definition user, String text, CredentialChange change) {
+        plan.add(
+                ImportPhase.RIGHTS,
+                "set " + user + " " + text,
+                () -> users.registry().change(user.name(), change));
     }
 
     private void add(Definition user, Credential wanted) {
@@ -87,18 +68,40 @@ final class UserImportPlanner {
                 user.name(),
                 older == null ? wanted.secretKey() : older,
                 null,
-                storesRoles(wanted) ? wanted.roles() : null);
+                storesRoles(wanted) ? wanted.roles() : null,
+                wanted.tenant(),
+                wanted.target());
+        var generated = users.registry().disclosesKeys()
+                ? " with a new key: see 'quorummq credential list --keys'"
+                : " with a key that is not shown: get another one with 'quorummq credential set --new-key'";
         plan.add(
                 ImportPhase.NEW_USERS,
                 "create " + user
                         + (wanted.roles() == null && storesRoles(wanted) ? " without roles or permissions" : "")
-                        + (user.has("secretKey") ? "" : " with a new key: see 'quorummq credential list --keys'"),
+                        + (user.has("secretKey") ? "" : generated),
                 () -> {
-                    users.add(first.withNear(user.text("near")));
+                    users.registry().add(first);
                     if (older != null) {
-                        users.change(user.name(), new CredentialChange(null, false, wanted.secretKey()));
+                        users.registry().change(user.name(), new CredentialChange(null, false, wanted.secretKey()));
                     }
                 });
+    }
+
+    /** Plans to delete the users that the file's list lacks, except the one who makes the import. */
+    void planDeletions(String caller) {
+        if (!plan.wanted().has(DefinitionSection.USERS)) {
+            return;
+        }
+        for (var user : users.of(tenant)) {
+            var id = user.secretId();
+            if (!id.equals(caller)
+                    && plan.wanted().find(DefinitionSection.USERS, id).isEmpty()) {
+                plan.add(
+                        ImportPhase.DELETED_USERS,
+                        "delete user " + id,
+                        () -> users.registry().remove(id));
+            }
+        }
     }
 
     /**
@@ -106,12 +109,9 @@ final class UserImportPlanner {
      * has all permissions.
      */
     private boolean storesRoles(Credential wanted) {
-        if (hasRoles == null) {
-            hasRoles = hasPermissions.getAsBoolean();
-        }
-        if (!hasRoles && !wanted.isUnlimited()) {
+        if (!users.enforcesRoles() && !wanted.isUnlimited()) {
             throw CredentialException.noPermissions();
         }
-        return hasRoles;
+        return users.enforcesRoles();
     }
 }

@@ -6,13 +6,27 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import java.util.List;
 
-/** Lists, adds and changes the credentials of a cluster for the export and import of definitions. */
+/** Manages the credentials of a cluster. A change that is rejected throws {@link CredentialException}. */
 public interface UserRegistry {
-    List<Credential> list();
 
-    /** Adds a credential. Throws {@link CredentialException} if the ID already exists. */
+    List<User> list();
+
+    /** Returns whether the key is one of the valid keys of a listed user. */
+    default boolean hasKey(User user, String key) {
+        return user.keys().contains(key);
+    }
+
+    /** Returns whether {@link #list} includes the keys. */
+    default boolean disclosesKeys() {
+        return true;
+    }
+
+    /** Returns whether there are {@code <security-settings>}, without which roles have no effect. */
+    boolean enforcesRoles();
+
     void add(Credential added);
 
-    /** Changes a credential. Throws {@link CredentialException} if the ID does not exist or the change is invalid. */
     void change(String secretId, CredentialChange change);
+
+    void remove(String secretId);
 }

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.cli.admin.ConnectionsCommand;
 import io.quorummq.cli.admin.CredentialCommand;
 import io.quorummq.cli.admin.DefinitionsCommand;
+import io.quorummq.cli.admin.TenantCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.cluster.ClusterCommand;
+import io.quorummq.cli.cluster.ConfigCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.queue.MessageCommand;
@@ -31,10 +34,12 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
@@ -90,29 +95,21 @@ record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, b
         var all = Stream.of(words.split(" "), quoted, new String[] {"--home=" + home})
                 .flatMap(Stream::of)
                 .toList();
-        var line = RootCommand.commandLine(
-                all,
-                Map.of(
-                        "queue",
-                        () -> new QueueCommand(commands, consent),
-                        "send",
-                        () -> new SendCommand(commands, in),
-                        "receive",
-                        () -> new ReceiveCommand(commands, new PrintStream(bytes)),
-                        "message",
-                        () -> new MessageCommand(commands),
-                        "publish",
-                        () -> new PublishCommand(commands, in),
-                        "topic",
-                        () -> new TopicCommand(commands),
-                        "subscription",
-                        () -> new SubscriptionCommand(commands),
-                        "connections",
-                        () -> new ConnectionsCommand(commands),
-                        "credential",
-                        () -> new CredentialCommand(new PeerConnector(), random),
-                        "definitions",
-                        () -> new DefinitionsCommand(commands, new PeerConnector(), in, random)));
+        var known = new HashMap<String, Supplier<Object>>();
+        known.put("queue", () -> new QueueCommand(commands, consent));
+        known.put("send", () -> new SendCommand(commands, in));
+        known.put("receive", () -> new ReceiveCommand(commands, new PrintStream(bytes)));
+        known.put("message", () -> new MessageCommand(commands));
+        known.put("publish", () -> new PublishCommand(commands, in));
+        known.put("topic", () -> new TopicCommand(commands));
+        known.put("subscription", () -> new SubscriptionCommand(commands));
+        known.put("connections", () -> new ConnectionsCommand(commands));
+        known.put("tenant", () -> new TenantCommand(commands));
+        known.put("credential", () -> new CredentialCommand(new PeerConnector(), random));
+        known.put("definitions", () -> new DefinitionsCommand(commands, new PeerConnector(), in, random, consent));
+        known.put("config", () -> new ConfigCommand(new PeerConnector(), consent));
+        known.put("cluster", () -> new ClusterCommand(new PeerConnector(), node, random, terminal.poller()));
+        var line = RootCommand.commandLine(all, known);
         var code =
                 line.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(all.toArray(String[]::new));
         return new NodeCommandResult(code, out.toString(), err.toString());

@@ -245,10 +245,10 @@ final class DefinitionsExportImportTest {
     }
 
     @Test
-    void exportWithEndpointDoesNotUseUsersOfLocalInstance() {
+    void exportWithEndpointIncludesUsers() {
         var export = "definitions export --endpoint http://127.0.0.1:" + node.port(Port.CMQ);
 
-        assertThat(shell.runExpecting(2, export).err()).contains("--no-users");
+        assertThat(shell.out(export)).isEqualTo(shell.out("definitions export"));
         assertThat(shell.out(export + " --no-users")).contains("DLQ").doesNotContain("AKID");
     }
 

@@ -57,7 +57,8 @@ final class RestApiTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        node = new TestNode(directory, xml -> xml.replace("<address-settings>", SETTINGS));
+        node = new TestNode(
+                directory, xml -> TestNode.withRemoteConfiguration(xml).replace("<address-settings>", SETTINGS));
         document = JsonValues.parse(send("GET /openapi.json", new byte[0]).body());
     }
 
@@ -74,7 +75,9 @@ final class RestApiTest {
         redriveAndDiscard();
         rewindAndTrace();
         publishToSubscription();
-
+        manageTenant();
+        manageUser();
+        changeConfiguration();
         assertThat(at(document, "paths").values().stream()
                         .flatMap(path -> ((Map<?, ?>) path).values().stream())
                         .filter(Map.class::isInstance)
@@ -112,6 +115,125 @@ final class RestApiTest {
         assertThat(members(call("GET /queues"), "queues", "name"))
                 .contains("dead")
                 .doesNotContain("managed");
+    }
+
+    private static void manageTenant() throws Exception {
+        await().atMost(PATIENCE).until(() -> status("PUT /tenants/first") == 201);
+        call("PUT /tenants/team", "{'maxQueues': 1, 'maxRequestsPerSecond': 500}");
+        call("PUT /queues/one?tenant=team");
+        assertThat(status("PUT /queues/two?tenant=team")).isEqualTo(409);
+        call("PATCH /tenants/team", "{'maxQueues': 2, 'maxRequestsPerSecond': null}");
+        assertThat(call("GET /tenants/team"))
+                .containsEntry("maxQueues", 2)
+                .containsEntry("queues", 1)
+                .doesNotContainKey("maxRequestsPerSecond");
+        assertWrittenBack("/tenants/team", "{'maxTopics': 3, 'spread': true}");
+
+        var first = call("GET /tenants?limit=2");
+        assertThat(members(first, "tenants", "name")).containsExactly("default", "first");
+        assertThat(members(call("GET /tenants?cursor=" + first.get("nextCursor")), "tenants", "name"))
+                .contains("team")
+                .doesNotContain("first");
+        assertThat(problem("PUT /tenants/team", "")).contains("already-exists");
+        assertThat(problem("DELETE /tenants/team", "")).contains("conflict", "1 queues");
+        call("DELETE /queues/one?tenant=team");
+        call("DELETE /tenants/team");
+        for (var method : List.of("GET", "PATCH", "DELETE")) {
+            assertThat(problem(method + " /tenants/team", "")).contains("tenant-not-found");
+        }
+    }
+
+    private static void manageUser() throws Exception {
+        var key = (String) call("PUT /users/app", "{'tenant': 'first', 'roles': ['quorummq-admin']}")
+                .get("secretKey");
+        var user = new Credential("app", key);
+        assertThat(send(user, "PUT /queues/own", new byte[0]).statusCode()).isEqualTo(201);
+        for (var request : List.of(
+                "GET /users",
+                "PUT /users/mine",
+                "DELETE /users/app",
+                "GET /cluster",
+                "GET /config",
+                "PUT /tenants/mine",
+                "PATCH /tenants/first")) {
+            assertThat(send(user, request, new byte[0]).statusCode())
+                    .as("%s by the administrator of a tenant", request)
+                    .isEqualTo(403);
+        }
+
+        call("PATCH /users/app", "{'secretKey': 'second'}");
+        call("PATCH /users/app", "{'secretKey': 'second'}");
+        assertThat(call("GET /users/app"))
+                .isEqualTo(Map.of("name", "app", "tenant", "first", "roles", List.of("quorummq-admin"), "keys", 2));
+        assertThat(problem("PATCH /users/app", "{'secretKey': 'third'}")).contains("conflict", "two keys");
+        call("PATCH /users/app", "{'removeOlderKey': true}");
+        assertThat(send(user, "GET /queues/own", new byte[0]).statusCode()).isEqualTo(401);
+        assertThat(call("POST /users/app/check-key", "{'secretKey': 'second'}")).containsEntry("valid", true);
+        assertThat(call("POST /users/app/check-key", "{'secretKey': '%s'}".formatted(key)))
+                .containsEntry("valid", false);
+        assertWrittenBack("/users/app", "{'roles': [], 'near': 'own'}");
+        assertThat(members(call("GET /users?tenant=first"), "users", "name")).containsExactly("app");
+
+        assertThat(problem("PUT /users/app", "")).contains("already-exists");
+        assertThat(problem("PATCH /users/app", "{'roles': ['a,quorummq-admin']}"))
+                .contains("invalid-request");
+        assertThat(problem("PUT /users/lost", "{'tenant': 'none-such'}")).contains("conflict", "no tenant");
+        var self = " /users/" + TestNode.CREDENTIAL.secretId();
+        assertThat(problem("DELETE" + self, "")).contains("lock you out");
+        assertThat(problem("PATCH" + self, "{'roles': ['producer']}")).contains("lock you out");
+        call("DELETE /users/app");
+        assertThat(problem("GET /users/app", "")).contains("user-not-found");
+    }
+
+    private static void changeConfiguration() throws Exception {
+        assertThat(members(call("GET /cluster"), "shards", "leader")).containsOnly("n1");
+        var xml =
+                ((String) call("GET /config?passwords=show").get("xml")).replace("\"producer\"", "\"producer,other\"");
+        var diff = JsonValues.parse(checked("POST /config/diff", JsonValues.bytes(Map.of("xml", xml)))
+                .body());
+        assertThat(diff.get("changes").toString()).contains("other");
+        var change = JsonValues.bytes(Map.of("xml", xml, "expectedRevision", diff.get("revision")));
+        checked("PUT /config", change);
+        assertThat(send("PUT /config", change).statusCode())
+                .as("the revision has changed")
+                .isEqualTo(409);
+        assertThat(members(call("GET /config/history"), "revisions", "author"))
+                .startsWith(TestNode.CREDENTIAL.secretId() + " (REST API)");
+    }
+
+    @Test
+    void resourceReadByGetCanBeWrittenBack() throws Exception {
+        call("PUT /queues/grave");
+        call(
+                "PUT /queues/original",
+                "{'retentionSeconds': null, 'maxMessageBytes': null, 'visibilityTimeout': 7, 'deadLetterPolicy': {'queue': 'grave', 'maxReceiveCount': 2}}");
+        assertWrittenBack(
+                "/queues/original", "{'retentionSeconds': 60, 'ackTimeoutSeconds': 9, 'deadLetterPolicy': null}");
+        call("PUT /topics/original-topic", "{'filterType': 'routingKey'}");
+        assertWrittenBack("/topics/original-topic", "{'trace': true}");
+
+        checked("PUT /queues/copy", send("GET /queues/original", new byte[0]).body());
+        assertThat(call("GET /queues/copy"))
+                .containsEntry("visibilityTimeout", 7)
+                .containsKey("deadLetterPolicy")
+                .doesNotContainKeys("retentionSeconds", "maxMessageBytes");
+        assertThat(problem("PATCH /queues/copy", "{'name': 'copy', 'paused': true}"))
+                .contains("Unknown member");
+    }
+
+    /** Asserts that writing back what GET has returned undoes a change. */
+    private static void assertWrittenBack(String path, String change) throws Exception {
+        var before = call("GET " + path);
+        call("PATCH " + path, change);
+        checked("PATCH " + path, JsonValues.bytes(before));
+        var after = call("GET " + path);
+        before.remove("modifyTime");
+        after.remove("modifyTime");
+        assertThat(after).isEqualTo(before);
+    }
+
+    private static String problem(String request, String body) throws Exception {
+        return new String(send(request, body.replace('\'', '"').getBytes(UTF_8)).body(), UTF_8);
     }
 
     private static void controlLeases() throws Exception {

@@ -74,7 +74,12 @@ final class SimulatedOperator {
         all.put("connections", () -> new ConnectionsCommand(commands()));
         all.put(
                 "definitions",
-                () -> new DefinitionsCommand(commands(), new PeerConnector(), InputStream.nullInputStream(), random));
+                () -> new DefinitionsCommand(
+                        commands(),
+                        new PeerConnector(),
+                        InputStream.nullInputStream(),
+                        random,
+                        question -> Optional.empty()));
         all.put("subscription", () -> new SubscriptionCommand(commands()));
         all.put("publish", () -> new PublishCommand(commands(), InputStream.nullInputStream()));
         all.put("credential", () -> new CredentialCommand(new PeerConnector(), random));

@@ -125,6 +125,13 @@ public final class TestNode implements AutoCloseable, InstantSource {
                 URI.create("http://127.0.0.1:" + port(Port.CMQ)), caller, CmqClientSettings.DEFAULT, this, random);
     }
 
+    /** Lets the REST API serve the live settings. */
+    public static String withRemoteConfiguration(String xml) {
+        return xml.replaceFirst(
+                "(<broker-plugin class-name=\"io.quorummq.rest.CmqBridge\">)",
+                "$1<property key=\"rest-allow-configuration\" value=\"true\"/>");
+    }
+
     /** Returns the text of a {@code broker.xml} with OpenWire added to its acceptor. */
     public static String withOpenWire(String xml) {
         return xml.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");

@@ -3,8 +3,12 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.core.credential.CredentialFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -58,6 +62,7 @@ final class ClientCommandsIT {
                         .isZero();
             }
 
+            assertRemoteCommandsNeedNoInstance(directory);
             assertThat(launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-Xlog:class+load"))
                             .run("queue", "list")
                             .out())
@@ -81,5 +86,26 @@ final class ClientCommandsIT {
                     .as("a watch ends with its reader")
                     .contains("DLQ");
         }
+    }
+
+    private static void assertRemoteCommandsNeedNoInstance(Path directory) throws Exception {
+        var home = InstanceDirectory.at(directory.resolve("quorummq-data"));
+        var credential =
+                CredentialFile.open(home.credentials(), System::nanoTime).list().get(0);
+        var pipeline = DistributionLauncher.assembled(Files.createDirectory(directory.resolve("elsewhere")))
+                .with(Map.of(
+                        "QUORUMMQ_SECRET_ID", credential.secretId(), "QUORUMMQ_SECRET_KEY", credential.secretKey()));
+        var url = " --endpoint " + Files.readString(home.cmqEndpoint()).strip();
+        for (var command : List.of(
+                "credential add remote",
+                "cluster status",
+                "definitions export all.json --all-tenants",
+                "definitions import all.json --delete")) {
+            var outcome = pipeline.run((command + url).split(" "));
+            assertThat(outcome.exitCode()).as("%s: %s", command, outcome).isZero();
+        }
+        assertThat(pipeline.run(("config diff " + home.brokerXml() + url).split(" "))
+                        .err())
+                .contains("rest-allow-configuration");
     }
 }

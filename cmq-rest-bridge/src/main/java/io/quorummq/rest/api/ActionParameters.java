@@ -17,7 +17,8 @@ final class ActionParameters {
 
     private final Map<String, String> values = new HashMap<>();
     private final Map<String, String> restNames = new HashMap<>();
-    private final Map<String, String> locations = new HashMap<>();
+    private Schema querySchema = Schema.NONE;
+    private Schema bodySchema = Schema.NONE;
 
     Map<String, String> values() {
         return values;
@@ -37,8 +38,9 @@ final class ActionParameters {
     }
 
     /** Records where the fields belong, for the error about one that is given in the other part of the request. */
-    void locate(Schema schema, String location) {
-        schema.fields().forEach(field -> locations.put(field.name(), location));
+    void expect(Schema query, Schema body) {
+        querySchema = query;
+        bodySchema = body;
     }
 
     void addQuery(Schema schema, Map<String, List<String>> query) {
@@ -160,10 +162,12 @@ final class ActionParameters {
             if (fields.stream().noneMatch(field -> field.name().equals(name))) {
                 var unknown = Problem.unknown(
                         kind, path + name, fields.stream().map(Field::name).toList());
-                var location = locations.get(path + name);
-                throw location == null
-                        ? unknown
-                        : unknown.type().because(unknown.detail() + ". It must be given as " + location);
+                var isQuery = querySchema.has(path + name);
+                throw isQuery || bodySchema.has(path + name)
+                        ? unknown.type()
+                                .because(unknown.detail() + ". It must be given as "
+                                        + (isQuery ? "a query parameter" : "a member of the JSON body"))
+                        : unknown;
             }
         }
     }

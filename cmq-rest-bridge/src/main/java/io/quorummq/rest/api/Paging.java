@@ -10,6 +10,10 @@ import io.quorummq.rest.header.PercentEncoding;
 import io.quorummq.rest.json.JsonValues;
 import jakarta.ws.rs.core.Response;
 import java.util.Base64;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpStatus;
@@ -23,6 +27,7 @@ final class Paging {
     static final Field NEXT_CURSOR = text("nextCursor");
 
     private static final String LIMIT_DEFAULT = "50";
+    private static final int COLLECTED_LIMIT_MAX = 500;
 
     private Paging() {}
 
@@ -45,6 +50,43 @@ final class Paging {
             }
             return RestCall.json(HttpStatus.OK_200, response);
         });
+    }
+
+    /**
+     * The page that a request selects from a list that is collected as a whole.
+     *
+     * @param after the name that precedes the page, which is empty for the first one
+     */
+    record Selection(String search, String after, int limit) {
+
+        static Selection of(RestCall call) {
+            var limit = call.optional("limit").orElse(LIMIT_DEFAULT);
+            if (!limit.matches("[1-9][0-9]{0,2}") || Integer.parseInt(limit) > COLLECTED_LIMIT_MAX) {
+                throw Problem.invalid("limit", limit, "1 to " + COLLECTED_LIMIT_MAX);
+            }
+            return new Selection(
+                    call.optional("searchWord").orElse("").toLowerCase(Locale.ROOT),
+                    call.optional("cursor").map(Paging::decode).orElse(""),
+                    Integer.parseInt(limit));
+        }
+
+        /** Returns the members of the response for items that have the member {@code name}. */
+        Map<String, Object> page(String list, Stream<Map<String, Object>> items) {
+            var found = items.filter(item -> nameOf(item).compareTo(after) > 0
+                            && nameOf(item).toLowerCase(Locale.ROOT).contains(search))
+                    .sorted(Comparator.comparing(Selection::nameOf))
+                    .toList();
+            var members = new LinkedHashMap<String, Object>();
+            members.put(list, found.stream().limit(limit).toList());
+            if (found.size() > limit) {
+                members.put(NEXT_CURSOR.name(), encode(nameOf(found.get(limit - 1))));
+            }
+            return members;
+        }
+
+        private static String nameOf(Map<String, Object> item) {
+            return String.valueOf(item.get("name"));
+        }
     }
 
     private static String encode(String key) {

@@ -3,7 +3,6 @@ package io.quorummq.rest.api;
 
 import static io.quorummq.rest.api.Field.flag;
 import static io.quorummq.rest.api.Field.integer;
-import static io.quorummq.rest.api.Field.object;
 import static io.quorummq.rest.api.Field.objects;
 import static io.quorummq.rest.api.Field.text;
 import static io.quorummq.rest.api.Field.texts;
@@ -27,29 +26,10 @@ import org.eclipse.jetty.http.HttpStatus;
 /** Creates, lists, changes, pauses, rewinds and deletes queues. */
 @Path(RestApi.ROOT)
 public final class QueueResource {
-    private static final Schema DEAD_LETTER_POLICY = Schema.of(
-            text("queue").as("deadLetterQueueName").required(),
-            integer("maxReceiveCount"),
-            integer("maxAgeSeconds").as("maxTimeToLive"));
-
-    private static final Schema ATTRIBUTES = Schema.of(
-            integer("visibilityTimeout"),
-            integer("waitSeconds").as("pollingWaitSeconds"),
-            integer("maxMessages").as("maxMsgHeapNum").removable(),
-            integer("maxMessageBytes").as("maxMsgSize").removable(),
-            integer("retentionSeconds").as("msgRetentionSeconds").removable(),
-            integer("rewindSeconds"),
-            integer("maxRequestsPerSecond").as("maxQps").removable(),
-            integer("maxBytesPerSecond").as("maxBps").removable(),
-            flag("trace"),
-            flag("orderedGroups"),
-            integer("ackTimeoutSeconds").removable(),
-            object("deadLetterPolicy", DEAD_LETTER_POLICY).removable());
-
     private static final Schema SUMMARY = Schema.of(
             text("name").as("queueName").required(), text("id").as("queueId").required());
 
-    static final Schema QUEUE = SUMMARY.and(ATTRIBUTES)
+    static final Schema QUEUE = SUMMARY.and(AttributeSchemas.QUEUE)
             .and(
                     flag("paused"),
                     integer("visibleMessages").as("activeMsgNum").required(),
@@ -139,7 +119,7 @@ public final class QueueResource {
 
     /** The actions take the kind of a dead-letter policy as a number, which follows from the limit that is given. */
     private static RestCall withAttributes(ContainerRequestContext context) {
-        var call = RestCall.withJson(context, ATTRIBUTES);
+        var call = RestCall.withJson(context, AttributeSchemas.QUEUE, QUEUE);
         var given = call.parameters().values();
         if (given.containsKey("deadLetterQueueName")) {
             var isByAge = given.containsKey("maxTimeToLive");

@@ -3,6 +3,7 @@ package io.quorummq.rest.api;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Reply;
@@ -25,13 +26,14 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of the REST API. It authenticates requests, provides the JAX-RS resources that serve them, and
  * reports the errors that occur before a request reaches a resource.
  */
 public final class RestApi {
-    static final String ROOT = "/api/v1";
+    public static final String ROOT = "/api/v1";
 
     private static final String OPENAPI = ROOT + "/openapi.json";
 
@@ -47,6 +49,8 @@ public final class RestApi {
     private final RestAuthenticator authenticator;
     private final int bodyBytesMax;
     private final Credentials credentials;
+    private final boolean allowsConfiguration;
+    private volatile @Nullable Administration administration;
 
     public RestApi(
             RestSettings settings,
@@ -63,6 +67,26 @@ public final class RestApi {
                 wait -> CompletableFuture.delayedExecutor(wait.toMillis(), TimeUnit.MILLISECONDS));
         this.bodyBytesMax = settings.maxRequestBytes();
         this.credentials = credentials;
+        this.allowsConfiguration = settings.restAllowsConfiguration();
+    }
+
+    /** Enables the resources for users, the status and the configuration. */
+    public void administer(Administration cluster) {
+        administration = cluster;
+    }
+
+    private AdminAccess accessOf(String account) {
+        var caller = credentials
+                .findAccount(account)
+                .filter(Credential::isAdministrator)
+                .orElseThrow(() -> ProblemType.PERMISSION_DENIED.because(
+                        "This request requires a credential of the tenant default with the role "
+                                + Credential.ADMINISTRATOR));
+        var cluster = administration;
+        if (cluster == null) {
+            throw ProblemType.UNAVAILABLE.because("This server is not a node of a cluster");
+        }
+        return new AdminAccess(cluster, caller, allowsConfiguration);
     }
 
     /** Returns whether the request is addressed to this API. */
@@ -81,6 +105,9 @@ public final class RestApi {
                 new TopicResource(),
                 new SubscriptionResource(),
                 new TraceResource(),
+                new TenantResource(),
+                new UserResource(),
+                new ClusterResource(),
                 new OpenApiResource());
     }
 
@@ -150,7 +177,8 @@ public final class RestApi {
     /** Prepares an admitted request, whose body has arrived, for the resources. */
     public Admitted startCall(Login login, Request request, byte[] body, Response response) {
         response.getHeaders().add(SECURITY_HEADERS);
-        var call = new RestCall(requests, login.account(), request, response.getHeaders(), body);
+        var call = new RestCall(
+                requests, login.account(), () -> accessOf(login.account()), request, response.getHeaders(), body);
         return new Admitted(login.path(), Map.of(RestCall.class.getName(), call));
     }
 

@@ -13,33 +13,55 @@ import jakarta.ws.rs.core.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
 
 /** One authenticated request of the REST API on its way to an action. Each resource method makes one such call. */
 final class RestCall {
     static final Schema COMMON_QUERY = Schema.of(text("tenant"));
 
     private static final Map<String, String> PATH_PARAMETERS = Map.of(
-            "queue", "queueName",
-            "topic", "topicName",
-            "subscription", "subscriptionName",
-            "receiptHandle", "receiptHandle",
-            "move", "moveId");
+            "queue",
+            "queueName",
+            "topic",
+            "topicName",
+            "subscription",
+            "subscriptionName",
+            "receiptHandle",
+            "receiptHandle",
+            "move",
+            "moveId",
+            "tenant",
+            "tenantName",
+            "user",
+            "user");
 
     private final RequestRouter requests;
+    private final Supplier<AdminAccess> access;
     private final long id;
     private final Request request;
     private final HttpFields.Mutable responseHeaders;
     private final byte[] body;
     private final ActionParameters parameters = new ActionParameters();
+    private Map<String, @Nullable Object> members = Map.of();
 
-    RestCall(RequestRouter requests, String account, Request request, HttpFields.Mutable responseHeaders, byte[] body) {
+    RestCall(
+            RequestRouter requests,
+            String account,
+            Supplier<AdminAccess> access,
+            Request request,
+            HttpFields.Mutable responseHeaders,
+            byte[] body) {
         this.requests = requests;
+        this.access = access;
         this.id = requests.nextId();
         this.request = request;
         this.responseHeaders = responseHeaders;
@@ -55,17 +77,31 @@ final class RestCall {
 
     /** Starts a call that takes query parameters. */
     static RestCall withQuery(ContainerRequestContext context, Schema query) {
-        return start(context, query, Schema.NONE).addJson(Schema.NONE);
+        return ofCluster(context, query.and(COMMON_QUERY), Schema.NONE, Schema.NONE);
     }
 
     /** Starts a call that takes a JSON object. */
     static RestCall withJson(ContainerRequestContext context, Schema members) {
-        return start(context, Schema.NONE, members).addJson(members);
+        return withJson(context, members, Schema.NONE);
+    }
+
+    /** Starts a call that takes a JSON object, which may also be the resource as GET returns it. */
+    static RestCall withJson(ContainerRequestContext context, Schema members, Schema resource) {
+        return ofCluster(context, COMMON_QUERY, members, resource);
+    }
+
+    /** Starts a call that does not act on behalf of a tenant, and so lacks the query parameter for that. */
+    static RestCall ofCluster(ContainerRequestContext context, Schema query, Schema members, Schema resource) {
+        var call = start(context, query, members);
+        RawMessage.rejectUnknownHeaders(call.request.getHeaders(), List.of());
+        call.members = members.writablePart(JsonBody.parse(call.body), resource);
+        call.parameters.addBody(members, call.members);
+        return call;
     }
 
     /** Starts a call whose body and headers are a message. */
     static RestCall withRawMessage(ContainerRequestContext context, Schema query) {
-        var call = start(context, query, Schema.NONE);
+        var call = start(context, query.and(COMMON_QUERY), Schema.NONE);
         RawMessage.read(call.request.getHeaders(), call.body, call.parameters);
         return call;
     }
@@ -79,16 +115,30 @@ final class RestCall {
                 call.parameters.put(parameter, path.getFirst(name));
             }
         });
-        call.parameters.locate(members, "a member of the JSON body");
-        call.parameters.locate(query.and(COMMON_QUERY), "a query parameter");
-        call.parameters.addQuery(query.and(COMMON_QUERY), RequestTarget.query(call.request.getHttpURI()));
+        call.parameters.expect(query, members);
+        call.parameters.addQuery(query, RequestTarget.query(call.request.getHttpURI()));
         return call;
     }
 
-    private RestCall addJson(Schema members) {
-        RawMessage.rejectUnknownHeaders(request.getHeaders(), List.of());
-        parameters.addBody(members, JsonBody.parse(body));
-        return this;
+    /** Returns the validated members of the JSON body. */
+    Map<String, @Nullable Object> members() {
+        return members;
+    }
+
+    /** Returns a name in the path or a parameter that the request must have. */
+    String required(String parameter) {
+        return Objects.requireNonNull(parameters.values().get(parameter));
+    }
+
+    Optional<String> optional(String parameter) {
+        return Optional.ofNullable(parameters.values().get(parameter));
+    }
+
+    /** Performs an operation that only an administrator may request, and responds with its result or its problem. */
+    CompletionStage<Response> administer(Function<AdminAccess, CompletionStage<Response>> operation) {
+        return CompletableFuture.completedStage(access)
+                .thenCompose(lazy -> operation.apply(lazy.get()))
+                .exceptionally(failure -> respond(AdminAccess.problemOf(failure)));
     }
 
     ActionParameters parameters() {
@@ -128,14 +178,22 @@ final class RestCall {
     /** Works like {@link #perform(String, Function)}, but also treats some errors of the action as success. */
     CompletionStage<Response> performAccepting(
             String action, Predicate<Reply> isAccepted, Function<Map<String, Object>, Response> response) {
+        return execute(action)
+                .thenApply(reply -> reply.outcome() == CmqError.SUCCESS || isAccepted.test(reply)
+                        ? response.apply(reply.members())
+                        : respond(problemOf(reply)));
+    }
+
+    Problem problemOf(Reply error) {
+        return ActionErrors.toProblem(error, parameters.restNames());
+    }
+
+    CompletionStage<Reply> execute(String action) {
         var connection =
                 CmqEndPoint.of(request.getConnectionMetaData().getConnection().getEndPoint());
         var host = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), "");
         return requests.handleDecoded(
-                        id, connection, () -> new AuthenticatedRequest(id, 0, action, parameters.values(), host))
-                .thenApply(reply -> reply.outcome() == CmqError.SUCCESS || isAccepted.test(reply)
-                        ? response.apply(reply.members())
-                        : respond(ActionErrors.toProblem(reply, parameters.restNames())));
+                id, connection, () -> new AuthenticatedRequest(id, 0, action, parameters.values(), host));
     }
 
     Response respond(Problem problem) {

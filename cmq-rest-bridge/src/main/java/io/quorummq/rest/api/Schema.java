@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The query parameters of an operation, or the members of a JSON object. */
 record Schema(List<Field> fields) {
@@ -20,6 +21,33 @@ record Schema(List<Field> fields) {
 
     Schema and(Schema more) {
         return new Schema(Stream.concat(fields.stream(), more.fields.stream()).toList());
+    }
+
+    /**
+     * Converts a body that a client has read with GET to the members of this schema, and returns any other body unchanged.
+     * Such a body has all required members of the resource. It describes the whole resource, so a limit that it omits
+     * becomes null.
+     */
+    Map<String, @Nullable Object> writablePart(Map<String, Object> body, Schema resource) {
+        var members = new LinkedHashMap<String, @Nullable Object>(body);
+        var isWhole = !resource.fields.isEmpty()
+                && resource.fields.stream()
+                        .filter(field -> field.presence() == Field.Presence.REQUIRED)
+                        .allMatch(field -> body.containsKey(field.name()));
+        if (isWhole) {
+            for (var field : resource.fields) {
+                if (!has(field.name())) {
+                    members.remove(field.name());
+                } else if (field.presence() == Field.Presence.REMOVABLE) {
+                    members.putIfAbsent(field.name(), null);
+                }
+            }
+        }
+        return members;
+    }
+
+    boolean has(String name) {
+        return fields.stream().anyMatch(field -> field.name().equals(name));
     }
 
     /** Converts the members of an action's response to those of this schema, and omits all others. */

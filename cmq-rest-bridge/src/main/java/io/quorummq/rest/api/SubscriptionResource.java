@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
+import static io.quorummq.rest.api.AttributeSchemas.KEYS;
+import static io.quorummq.rest.api.AttributeSchemas.PUSH;
+import static io.quorummq.rest.api.AttributeSchemas.TAGS;
 import static io.quorummq.rest.api.Field.flag;
 import static io.quorummq.rest.api.Field.integer;
 import static io.quorummq.rest.api.Field.objects;
 import static io.quorummq.rest.api.Field.text;
-import static io.quorummq.rest.api.Field.texts;
 
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -24,14 +26,6 @@ public final class SubscriptionResource {
 
     private static final Schema TARGET =
             Schema.of(text("protocol").required(), text("endpoint").required());
-    private static final Field TAGS = texts("filterTags").as("filterTag");
-    private static final Field KEYS = texts("bindingKeys").as("bindingKey");
-    private static final Schema OPTIONS = Schema.of(
-            text("retryPolicy").as("notifyStrategy"),
-            text("contentFormat").as("notifyContentFormat"),
-            text("deadLetterQueue").as("deadLetterQueueName").removable(),
-            flag("ordered"),
-            flag("includeMetadata"));
     private static final Field SIGNATURE_KEY = text("signatureKey").removable();
 
     private static final Schema SUMMARY = Schema.of(
@@ -39,7 +33,7 @@ public final class SubscriptionResource {
                     text("id").as("subscriptionId").required())
             .and(TARGET);
 
-    static final Schema SUBSCRIPTION = SUMMARY.and(OPTIONS)
+    static final Schema SUBSCRIPTION = SUMMARY.and(PUSH)
             .and(
                     TAGS,
                     KEYS,
@@ -62,7 +56,7 @@ public final class SubscriptionResource {
     @PUT
     @Path(ONE)
     public CompletionStage<Response> createSubscription(ContainerRequestContext context) {
-        return RestCall.withJson(context, TARGET.and(OPTIONS).and(TAGS.mayBeEmpty(), KEYS.mayBeEmpty(), SIGNATURE_KEY))
+        return RestCall.withJson(context, TARGET.and(PUSH).and(TAGS.mayBeEmpty(), KEYS.mayBeEmpty(), SIGNATURE_KEY))
                 .perform("Subscribe", HttpStatus.CREATED_201);
     }
 
@@ -75,7 +69,7 @@ public final class SubscriptionResource {
     @PATCH
     @Path(ONE)
     public CompletionStage<Response> updateSubscription(ContainerRequestContext context) {
-        return RestCall.withJson(context, OPTIONS.and(text("endpoint"), TAGS, KEYS, SIGNATURE_KEY))
+        return RestCall.withJson(context, PUSH.and(text("endpoint"), TAGS, KEYS, SIGNATURE_KEY))
                 .perform("SetSubscriptionAttributes", HttpStatus.NO_CONTENT_204);
     }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
-import static io.quorummq.rest.api.Field.choice;
 import static io.quorummq.rest.api.Field.flag;
 import static io.quorummq.rest.api.Field.integer;
 import static io.quorummq.rest.api.Field.objects;
@@ -14,19 +13,16 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.core.Response;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.http.HttpStatus;
 
 /** Creates, lists, changes and deletes topics. */
 @Path(RestApi.ROOT)
 public final class TopicResource {
-    private static final Schema CHANGES = Schema.of(integer("maxMessageBytes").as("maxMsgSize"), flag("trace"));
-    private static final Schema ATTRIBUTES = CHANGES.and(choice("filterType", Map.of("tags", "1", "routingKey", "2")));
     private static final Schema SUMMARY = Schema.of(
             text("name").as("topicName").required(), text("id").as("topicId").required());
 
-    static final Schema TOPIC = SUMMARY.and(ATTRIBUTES)
+    static final Schema TOPIC = SUMMARY.and(AttributeSchemas.TOPIC)
             .and(
                     integer("messages").as("msgCount").required(),
                     flag("counting"),
@@ -46,7 +42,7 @@ public final class TopicResource {
     @PUT
     @Path("topics/{topic}")
     public CompletionStage<Response> createTopic(ContainerRequestContext context) {
-        return RestCall.withJson(context, ATTRIBUTES).perform("CreateTopic", HttpStatus.CREATED_201);
+        return RestCall.withJson(context, AttributeSchemas.TOPIC, TOPIC).perform("CreateTopic", HttpStatus.CREATED_201);
     }
 
     @GET
@@ -58,7 +54,8 @@ public final class TopicResource {
     @PATCH
     @Path("topics/{topic}")
     public CompletionStage<Response> updateTopic(ContainerRequestContext context) {
-        return RestCall.withJson(context, CHANGES).perform("SetTopicAttributes", HttpStatus.NO_CONTENT_204);
+        return RestCall.withJson(context, AttributeSchemas.TOPIC_CHANGES, TOPIC)
+                .perform("SetTopicAttributes", HttpStatus.NO_CONTENT_204);
     }
 
     @DELETE

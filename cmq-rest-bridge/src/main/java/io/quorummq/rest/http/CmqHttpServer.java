@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tls.TlsReloader;
+import io.quorummq.rest.api.Administration;
 import io.quorummq.rest.api.RestApi;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.tcp.TcpAuthenticator;
@@ -55,6 +56,7 @@ public final class CmqHttpServer implements AutoCloseable {
     private final HeaderMemory headerMemory;
     private final Optional<HttpsTls> tls;
     private final RouteResolver routes;
+    private final RestApi rest;
     private final List<CmqConnector> connectors = new ArrayList<>();
 
     /**
@@ -80,7 +82,7 @@ public final class CmqHttpServer implements AutoCloseable {
         this.routes = new RouteResolver(settings, answers);
         var cmq = new CmqRequestHandler(
                 requests, authentication, answers, routes, new V3RequestHandler(requests, credentials, clock));
-        var rest = new RestApi(settings, requests, credentials, clock, new SecureRandom());
+        this.rest = new RestApi(settings, requests, credentials, clock, new SecureRandom());
         server.setHandler(new ApiHandler(
                 cmq, new RestDispatcher(rest), requests, answers, settings, responseMemory, server.getScheduler()));
         server.setErrorHandler(new HttpErrorHandler(rest));
@@ -145,6 +147,11 @@ public final class CmqHttpServer implements AutoCloseable {
         var first = connectors.get(0);
         return new ListenEndpoint(
                 false, first.endpoint().host(), settings.tcpPort().orElseGet(first::getLocalPort));
+    }
+
+    /** Lets the REST API manage the users and the configuration of a cluster, and report its status. */
+    public void administer(Administration cluster) {
+        rest.administer(cluster);
     }
 
     /** Makes route queries return the other nodes of the cluster too. */

@@ -38,6 +38,7 @@ import java.util.OptionalInt;
  * @param gatewayErrors whether to format errors as Tencent's API gateway does, with code 4000 and the actual code
  *     in the message
  * @param restAllowsPlaintext whether the REST API accepts credentials from other machines without TLS
+ * @param restAllowsConfiguration whether administrators may read and change the live settings through the REST API
  * @param requests the request settings that are independent of HTTP
  * @param push the settings for outbound requests to subscription endpoints
  * @param limits the limits of the CMQ API
@@ -59,6 +60,7 @@ public record RestSettings(
         Duration timestampWindow,
         boolean gatewayErrors,
         boolean restAllowsPlaintext,
+        boolean restAllowsConfiguration,
         RequestSettings requests,
         PushSettings push,
         Limits limits) {
@@ -109,6 +111,7 @@ public record RestSettings(
                 read.seconds("timestamp-window-seconds", Duration.ofSeconds(7200), 1, 100_000_000),
                 read.isTrue("gateway-errors", false),
                 read.isTrue("rest-allow-plaintext", false),
+                read.isTrue("rest-allow-configuration", false),
                 new RequestSettings(
                         read.list("advertised-addresses"),
                         read.integer("max-long-polls", longPolls, 1, 1_000_000),

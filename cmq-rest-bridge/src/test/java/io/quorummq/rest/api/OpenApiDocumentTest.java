@@ -59,6 +59,15 @@ final class OpenApiDocumentTest {
             Map.entry("DeadLetterGroupPage", DeadLetterResource.GROUP_PAGE),
             Map.entry("Browsed", DeadLetterResource.BROWSED),
             Map.entry("Move", DeadLetterResource.MOVE),
+            Map.entry("Tenant", TenantResource.TENANT),
+            Map.entry("TenantPage", TenantResource.TENANT_PAGE),
+            Map.entry("User", UserResource.USER),
+            Map.entry("UserPage", UserResource.USER_PAGE),
+            Map.entry("CreatedUser", UserResource.CREATED),
+            Map.entry("KeyCheck", UserResource.KEY_CHECK),
+            Map.entry("ConfigRevision", ClusterResource.REVISION),
+            Map.entry("ConfigHistory", ClusterResource.HISTORY),
+            Map.entry("ConfigReport", ClusterResource.REPORT),
             Map.entry("Topic", TopicResource.TOPIC),
             Map.entry("TopicPage", TopicResource.TOPIC_PAGE),
             Map.entry("Subscription", SubscriptionResource.SUBSCRIPTION),
@@ -145,7 +154,8 @@ final class OpenApiDocumentTest {
         for (var operation : operations()) {
             var schema = at(operation.description(), "requestBody", "content", "application/json", "schema");
             if (!schema.isEmpty()) {
-                assertThat(detail(operation, "", json(example(schema)))).contains("no leader");
+                assertThat(detail(operation, "", json(example(schema))))
+                        .containsAnyOf("no leader", "not a node of a cluster");
                 checkRequestObject(operation, schema, object -> object);
             }
         }
@@ -256,6 +266,7 @@ final class OpenApiDocumentTest {
                 requiredOf(schema).stream()
                         .collect(Collectors.toMap(
                                 name -> name, name -> example(at(schema, "properties", (String) name))));
+            case INTEGER -> 1;
             default -> "1";
         };
     }

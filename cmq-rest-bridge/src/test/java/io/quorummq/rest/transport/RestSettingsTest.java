@@ -56,6 +56,7 @@ final class RestSettingsTest {
                         Duration.ofHours(2),
                         false,
                         false,
+                        false,
                         new RequestSettings(List.of(), 20_000, 10_000, 67_108_864, Duration.ofSeconds(8)),
                         new PushSettings(new IpNetworkSet(List.of()), Optional.empty()),
                         new Limits(
@@ -95,6 +96,7 @@ final class RestSettingsTest {
                 Map.entry("leader-wait-seconds", "6"),
                 Map.entry("gateway-errors", "true"),
                 Map.entry("rest-allow-plaintext", "true"),
+                Map.entry("rest-allow-configuration", "true"),
                 Map.entry("push-allowed-networks", "10.0.0.0/8, fd00::1"),
                 Map.entry("push-proxy", "http://a:b@proxy:3128"),
                 Map.entry("push-proxy-bypass-networks", "10.1.0.0/16"),
@@ -125,6 +127,7 @@ final class RestSettingsTest {
                         Duration.ofSeconds(50),
                         Duration.ofSeconds(10),
                         Duration.ofMinutes(5),
+                        true,
                         true,
                         true,
                         new RequestSettings(List.of("x:5", "y:6"), 8, 12, 4_000_000, Duration.ofSeconds(6)),

@@ -192,8 +192,7 @@ public record Credential(
      */
     public Credential withKey(String newKey) {
         if (olderKey != null) {
-            throw new CredentialException(
-                    "credential " + secretId + " already has two keys: remove the older one first");
+            throw CredentialException.twoKeys(secretId);
         }
         return newKey.equals(secretKey) ? this : new Credential(secretId, newKey, secretKey, roles, tenant, target);
     }

@@ -26,6 +26,11 @@ public final class CredentialException extends RuntimeException {
                 + " credential has all permissions. Add them with 'quorummq config apply' first");
     }
 
+    /** Creates the error for adding a third key. */
+    public static CredentialException twoKeys(String secretId) {
+        return new CredentialException("credential " + secretId + " already has two keys: remove the older one first");
+    }
+
     /** Shortens and sanitizes external input so that it fits into a one-line message. */
     static String shown(String text) {
         return LineSanitizer.of(text, SHOWN_CHARACTERS_MAX);

@@ -52,6 +52,8 @@ final class CmqService implements NodeService {
         server = new CmqHttpServer(settings, requests, metadata.credentials(), node.wall());
         endpoints = new CmqEndpointDirectory(node.address(), first::otherAddresses, node.peers());
         server.routeTo(endpoints);
+        server.administer(new RestAdministration(
+                node.cluster().self(), first.commands()::execute, metadata.applied()::hasPermissions));
     }
 
     RequestRouter requests() {

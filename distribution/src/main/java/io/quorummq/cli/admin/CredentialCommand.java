@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.admin;
 
-import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.client.ClusterOptions;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.definitions.User;
+import io.quorummq.definitions.UserRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
@@ -66,7 +68,7 @@ public final class CredentialCommand implements Runnable {
             description = "Add a credential and print it. Only IDs that begin with AKID can sign HTTP requests; any"
                     + " ID can log in over JMS and AMQP.")
     void add(
-            @Mixin HomeOption home,
+            @Mixin ClusterOptions cluster,
             @Parameters(arity = "0..1", paramLabel = "SECRET_ID", description = "Secret ID; generated if omitted")
                     @Nullable
                     String secretId,
@@ -103,9 +105,9 @@ public final class CredentialCommand implements Runnable {
                 .withTenant(tenant)
                 .withNear(Optional.ofNullable(near).orElse(""));
         added = roles == null ? added : added.withRoles(nonEmptyRoles(roles));
-        CredentialAdmin.of(home.home(), connector).add(added);
+        users(cluster).add(added);
         if (isJson) {
-            JsonPrinter.print(out(), members(added, true));
+            JsonPrinter.print(out(), members(User.of(added), true));
         } else {
             out().println("secretId   " + added.secretId());
             out().println("secretKey  " + added.secretKey());
@@ -117,11 +119,15 @@ public final class CredentialCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "List the IDs and roles of all credentials. Keys are printed only with --keys.")
     void list(
-            @Mixin HomeOption home,
+            @Mixin ClusterOptions cluster,
             @Option(names = "--keys", description = "Also print the secret keys") boolean isWithKeys,
             @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
-        var credentials = CredentialAdmin.of(home.home(), connector).list();
+        var users = users(cluster);
+        if (isWithKeys) {
+            RemoteUsers.requireKeys(users, "--keys");
+        }
+        var credentials = users.list();
         if (isJson) {
             JsonPrinter.print(
                     out(),
@@ -133,18 +139,18 @@ public final class CredentialCommand implements Runnable {
         for (var credential : credentials) {
             var line = new StringBuilder(credential.secretId());
             if (isWithKeys) {
-                line.append(' ').append(credential.secretKey());
+                line.append(' ').append(credential.keys().get(0));
             }
             var roles = credential.roles();
             if (roles != null) {
                 line.append(" roles=").append(String.join(",", roles));
             }
-            if (!credential.tenant().isDefault()) {
+            if (!credential.isOfDefaultTenant()) {
                 line.append(" tenant=").append(credential.tenant());
             }
             credential.near().ifPresent(near -> line.append(" near=").append(near));
-            if (credential.olderKey() != null) {
-                line.append(" older-key=").append(isWithKeys ? credential.olderKey() : "valid");
+            if (credential.hasOlderKey()) {
+                line.append(" older-key=").append(isWithKeys ? credential.keys().get(1) : "valid");
             }
             out().println(line);
         }
@@ -156,7 +162,7 @@ public final class CredentialCommand implements Runnable {
             description = "Change the roles, the key or the shard of a credential. After a new key is set, the"
                     + " previous key stays valid until it is removed.")
     void set(
-            @Mixin HomeOption home,
+            @Mixin ClusterOptions cluster,
             @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId,
             @Option(
                             names = "--role",
@@ -185,7 +191,7 @@ public final class CredentialCommand implements Runnable {
                     "nothing to change: specify --role, --near, --new-key, --secret-key or --remove-older-key");
         }
         var key = newKey == null ? null : newKey.key(random);
-        CredentialAdmin.of(home.home(), connector)
+        users(cluster)
                 .change(
                         secretId,
                         new CredentialChange(
@@ -228,23 +234,28 @@ public final class CredentialCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Remove a credential and close the connections that use it.")
     void remove(
-            @Mixin HomeOption home,
+            @Mixin ClusterOptions cluster,
             @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId) {
-        CredentialAdmin.of(home.home(), connector).remove(secretId);
+        users(cluster).remove(secretId);
         out().println("Removed " + secretId);
     }
 
-    private static Map<String, @Nullable Object> members(Credential credential, boolean isWithKey) {
+    private UserRegistry users(ClusterOptions cluster) {
+        return cluster.remote()
+                .<UserRegistry>map(RemoteUsers::new)
+                .orElseGet(() -> LocalUsers.of(cluster.home(), connector));
+    }
+
+    private static Map<String, @Nullable Object> members(User credential, boolean isWithKey) {
         var members = new LinkedHashMap<String, @Nullable Object>();
         members.put("secretId", credential.secretId());
         if (isWithKey) {
-            members.put("secretKey", credential.secretKey());
+            members.put("secretKey", credential.keys().get(0));
         }
-        var roles = credential.roles();
-        members.put("roles", roles == null ? null : List.copyOf(roles));
-        members.put("canSign", credential.canSign());
-        if (!credential.tenant().isDefault()) {
-            members.put("tenant", credential.tenant().value());
+        members.put("roles", credential.roles());
+        members.put("canSign", Credential.canSign(credential.secretId()));
+        if (!credential.isOfDefaultTenant()) {
+            members.put("tenant", credential.tenant());
         }
         credential.near().ifPresent(near -> members.put("near", near));
         return members;

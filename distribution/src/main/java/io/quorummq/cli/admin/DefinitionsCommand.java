@@ -5,21 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.StdinBodyReader;
+import io.quorummq.cli.output.ConfirmationPrompt;
+import io.quorummq.cli.output.RiskConfirmation;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.config.InstanceDirectory;
-import io.quorummq.control.configuration.AppliedConfiguration;
 import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.definitions.DefinitionsExporter;
 import io.quorummq.definitions.DefinitionsFile;
-import io.quorummq.definitions.ImportPlan;
-import io.quorummq.definitions.TenantUserRegistry;
+import io.quorummq.definitions.DefinitionsImport;
+import io.quorummq.definitions.PlannedChange;
+import io.quorummq.definitions.User;
 import io.quorummq.definitions.UserRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,13 +45,14 @@ import picocli.CommandLine.Spec;
         name = "definitions",
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
-        description = "Export and import queues, topics, subscriptions and users, without messages.")
+        description = "Export and import tenants, queues, topics, subscriptions and users, without messages.")
 public final class DefinitionsCommand implements Runnable {
     private static final int FILE_BYTES_MAX = 64 << 20;
 
     private final ClusterConnector connector;
     private final InputStream input;
     private final SecureRandom random;
+    private final ConfirmationPrompt consent;
 
     @Mixin
     private CmqCommandSupport commands;
@@ -64,7 +65,12 @@ public final class DefinitionsCommand implements Runnable {
      * source.
      */
     public DefinitionsCommand(
-            CmqCommandSupport commands, ClusterConnector connector, InputStream input, SecureRandom random) {
+            CmqCommandSupport commands,
+            ClusterConnector connector,
+            InputStream input,
+            SecureRandom random,
+            ConfirmationPrompt consent) {
+        this.consent = consent;
         this.commands = commands;
         this.connector = connector;
         this.input = input;
@@ -87,7 +93,9 @@ public final class DefinitionsCommand implements Runnable {
                     Path file,
             @Option(names = "--secrets", description = "Include the users' secret keys; requires FILE")
                     boolean hasSecrets,
-            @Option(names = "--no-users", description = "Do not export users") boolean isWithoutUsers) {
+            @Option(names = "--no-users", description = "Do not export users") boolean isWithoutUsers,
+            @Option(names = "--all-tenants", description = "Export every tenant with its limits; for operators only")
+                    boolean isOfAll) {
         var isPiped = file.toString().equals(StdinBodyReader.NAME);
         if (isPiped && hasSecrets) {
             throw new ParameterException(
@@ -96,10 +104,18 @@ public final class DefinitionsCommand implements Runnable {
         if (!isPiped) {
             requireReplaceable(file);
         }
-        var home = isWithoutUsers ? null : homeOfUsers();
+        if (isOfAll) {
+            requireNoTenant("--all-tenants");
+        }
+        var users = isWithoutUsers ? null : users();
+        if (users != null && hasSecrets) {
+            RemoteUsers.requireKeys(users, "--secrets");
+        }
         return commands.run(spec, (client, out) -> {
-            var definitions = DefinitionsExporter.of(
-                    client, home == null ? List.of() : usersOf(home).list(), hasSecrets);
+            var definitions = isOfAll
+                    ? DefinitionsExporter.ofAllTenants(client, users == null ? null : users.list(), hasSecrets)
+                    : DefinitionsExporter.of(
+                            client, users == null ? List.of() : ofActingTenant(users.list()), hasSecrets);
             var text = DefinitionsFile.text(definitions);
             if (isPiped) {
                 out.print(text);
@@ -122,28 +138,33 @@ public final class DefinitionsCommand implements Runnable {
             name = "import",
             mixinStandardHelpOptions = true,
             description = "Validate a definitions file, then create or update the objects that it defines. Nothing"
-                    + " is deleted.")
+                    + " is deleted without --delete.")
     int importFrom(
             @Parameters(paramLabel = "FILE", description = "File in the format written by export; -: standard input")
                     Path file,
             @Option(names = "--dry-run", description = "Show the changes without applying them") boolean isDry,
             @Option(names = "--no-users", description = "Ignore the users in the file") boolean isWithoutUsers,
-            @Option(names = "--yes", description = "Also apply attributes that would expire existing messages")
+            @Option(
+                            names = "--delete",
+                            description = "Also delete what the lists of the file lack, after showing it and asking")
+                    boolean deletes,
+            @Option(
+                            names = "--yes",
+                            description =
+                                    "Also apply attributes that would expire existing messages, and delete without asking")
                     boolean yes)
             throws IOException {
         var wanted = DefinitionsFile.parse(read(file));
-        var home = isWithoutUsers || !wanted.hasUsers() ? null : homeOfUsers();
+        if (wanted.isOfTenants()) {
+            requireNoTenant("a file with tenants");
+        }
         return commands.run(spec, (client, out) -> {
-            var plan = ImportPlan.of(client, wanted, yes);
-            if (home != null) {
-                plan.addUsers(
-                        usersOf(home),
-                        () -> AppliedConfiguration.hadPermissionsIn(
-                                home.configurationFiles(),
-                                BrokerConfiguration.read(home.brokerXml(), home.directory())),
-                        random);
+            var options =
+                    new DefinitionsImport.Options(commands.tenant().orElse(null), commands.caller(), yes, deletes);
+            var changes = DefinitionsImport.plan(client, wanted, options, isWithoutUsers ? null : users(), random);
+            if (!isDry) {
+                confirmDeletions(changes, yes);
             }
-            var changes = plan.changes();
             for (var change : changes) {
                 if (!isDry) {
                     applyChange(change);
@@ -157,10 +178,10 @@ public final class DefinitionsCommand implements Runnable {
         });
     }
 
-    private static void applyChange(ImportPlan.PlannedChange change) {
+    private static void applyChange(PlannedChange change) {
         try {
             change.make().run();
-        } catch (CompletionException | CredentialException | ClusterException e) {
+        } catch (CompletionException | CredentialException | ClusterException | IllegalStateException e) {
             throw new IllegalStateException(
                     "import stopped at '" + change.text() + "': "
                             + FutureFailure.cause(e).getMessage()
@@ -192,16 +213,29 @@ public final class DefinitionsCommand implements Runnable {
         }
     }
 
-    private InstanceDirectory homeOfUsers() {
-        return commands.home()
-                .orElseThrow(() -> new ParameterException(
-                        spec.commandLine(),
-                        "accessing users requires a node's instance directory: specify --home"
-                                + " instead of --endpoint, or use --no-users"));
+    private void confirmDeletions(List<PlannedChange> changes, boolean isConfirmed) {
+        var deletions = changes.stream().filter(PlannedChange::isDeletion).toList();
+        if (!deletions.isEmpty() && !isConfirmed) {
+            deletions.forEach(deletion ->
+                    spec.commandLine().getOut().println("destructive: " + Terminal.printable(deletion.text())));
+            RiskConfirmation.ask(spec.commandLine(), consent);
+        }
     }
 
-    private UserRegistry usersOf(InstanceDirectory home) {
-        var all = new CredentialAdmin.ClusterCredentialAdmin(home, connector);
-        return new TenantUserRegistry(all, commands.resolveTenant(all));
+    private void requireNoTenant(String other) {
+        if (commands.tenant().isPresent()) {
+            throw new ParameterException(spec.commandLine(), "--tenant cannot be combined with " + other);
+        }
+    }
+
+    private UserRegistry users() {
+        return commands.rest()
+                .<UserRegistry>map(RemoteUsers::new)
+                .orElseGet(() -> new LocalUsers.InCluster(commands.home(), connector));
+    }
+
+    private List<User> ofActingTenant(List<User> all) {
+        var tenant = commands.tenant().orElseGet(() -> User.tenantOf(commands.caller(), all));
+        return all.stream().filter(user -> user.tenant().equals(tenant)).toList();
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
+import io.quorummq.rest.api.AttributeSchemas;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import picocli.CommandLine.ParameterException;
  */
 public record AttributeParser(String of, List<String> names, List<String> lists) {
     /**
-     * Returns the values keyed by their canonical CMQ names. Names are matched case-insensitively; unknown and
+     * Returns the values keyed by their canonical CMQ names. The names of the REST API are accepted too. Names are matched case-insensitively; unknown and
      * duplicate names are rejected.
      */
     public Map<String, String> parse(CommandLine command, List<String> words) {
@@ -32,7 +33,7 @@ public record AttributeParser(String of, List<String> names, List<String> lists)
                 throw new ParameterException(command, known + " has no value; expected: " + known + "=VALUE");
             }
             var key = lists.contains(known) ? known + "." + (count(values, known) + 1) : known;
-            if (values.put(key, word.substring(equals + 1)) != null) {
+            if (values.put(key, AttributeSchemas.cmqValue(known, word.substring(equals + 1))) != null) {
                 throw new ParameterException(command, known + " is given twice");
             }
         }
@@ -41,7 +42,7 @@ public record AttributeParser(String of, List<String> names, List<String> lists)
 
     private String canonicalName(CommandLine command, String name) {
         return Stream.concat(names.stream(), lists.stream())
-                .filter(name::equalsIgnoreCase)
+                .filter(AttributeSchemas.cmqName(name)::equalsIgnoreCase)
                 .findFirst()
                 .orElseThrow(() -> new ParameterException(
                         command,

@@ -11,13 +11,10 @@ import io.quorummq.cmqclient.CmqTransportException;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.CmqError;
-import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.message.NameRules;
-import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.definitions.UserRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
@@ -136,12 +133,14 @@ public final class CmqCommandSupport {
         }
     }
 
-    /**
-     * Returns the instance directory of the target node. The result is empty if the node was specified by its endpoint,
-     * because it may then belong to any cluster.
-     */
-    public Optional<InstanceDirectory> home() {
-        return endpoint == null ? Optional.of(login.chosenHome()) : Optional.empty();
+    /** Returns the selected instance directory, which belongs to the target node only if there is no {@link #rest}. */
+    public InstanceDirectory home() {
+        return login.chosenHome();
+    }
+
+    /** Returns a client of the REST API, if the node was specified by its endpoint. */
+    public Optional<RestClient> rest() {
+        return Optional.ofNullable(endpoint).map(url -> new RestClient(url, login.required()));
     }
 
     public Terminal terminal() {
@@ -153,18 +152,14 @@ public final class CmqCommandSupport {
         return new TimeLeft(Duration.between(clock.instant(), time));
     }
 
-    /** Returns the tenant given on the command line, or else the tenant of the credential in use. */
-    public String resolveTenant(UserRegistry users) {
-        if (tenant != null) {
-            return tenant;
-        }
-        var id = login.required().secretId();
-        return users.list().stream()
-                .filter(user -> user.secretId().equals(id))
-                .map(Credential::tenant)
-                .findAny()
-                .orElse(TenantName.DEFAULT)
-                .value();
+    /** Returns the tenant given on the command line. */
+    public Optional<String> tenant() {
+        return Optional.ofNullable(tenant);
+    }
+
+    /** Returns the ID of the credential in use. */
+    public String caller() {
+        return login.required().secretId();
     }
 
     private CmqClient client(CommandSpec command) {

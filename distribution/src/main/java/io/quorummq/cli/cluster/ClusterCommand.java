@@ -28,12 +28,10 @@ import io.quorummq.control.protocol.AdminRequests.ZoneRequest;
 import io.quorummq.control.protocol.AdmissionResponse;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterException;
-import io.quorummq.control.protocol.ClusterOverview;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.json.Json;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
@@ -64,9 +62,6 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 public final class ClusterCommand implements Runnable {
-
-    /** The status must not wait long for information that it can do without. */
-    private static final Duration OPTIONAL_ANSWER_MAX = Duration.ofSeconds(3);
 
     private static final Duration RESUME_MAX = Duration.ofMinutes(5);
     private static final int REPLICAS_MIN = 3;
@@ -105,56 +100,8 @@ public final class ClusterCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Show the leader and the replication progress and state of every replica. Exits"
                     + " with code 1 if there is no leader.")
-    int status(
-            @Mixin HomeOption home,
-            @Option(names = "--json", description = "Print JSON") boolean isJson,
-            @Option(
-                            names = "--can-stop",
-                            paramLabel = "ID",
-                            description = "Check whether every shard keeps an up-to-date majority without this node."
-                                    + " Exits with code 0 only if the node can be stopped safely.")
-                    @Nullable
-                    String stopped) {
-        try (var session = connector.open(home.home())) {
-            var status = session.client().call(AdminCommands.status(false));
-            if (stopped != null) {
-                return printStopCheck(status, stopped, isJson);
-            }
-            var placement = placementIfAvailable(session, status);
-            if (isJson) {
-                print(Json.bytes(new ClusterOverview(status, placement).members()));
-            } else {
-                ClusterReportPrinter.print(status, out());
-                if (placement != null) {
-                    new PlacementPrinter(placement, out()).printSummary();
-                }
-            }
-            return status.hasLeader() ? 0 : CliErrorHandler.FAILED;
-        }
-    }
-
-    private int printStopCheck(ClusterStatus status, String label, boolean isJson) {
-        var check = StopCheck.of(status, label);
-        if (isJson) {
-            var members = new ClusterOverview(status, null).members();
-            members.put("canStop", check.members());
-            print(Json.bytes(members));
-        } else {
-            check.print(out());
-        }
-        return check.isSafe() ? 0 : CliErrorHandler.FAILED;
-    }
-
-    private @Nullable PlacementStatus placementIfAvailable(Session session, ClusterStatus status) {
-        if (!ClusterOverview.hasPlacement(status)) {
-            return null;
-        }
-        try {
-            return session.client().call(Call.of(AdminCommands.PLAN).withTimeout(OPTIONAL_ANSWER_MAX));
-        } catch (ClusterException e) {
-            err().println("quorummq: the placement of replicas is not shown: " + e.getMessage());
-            return null;
-        }
+    int status(@Mixin StatusOptions options) {
+        return options.print(connector, spec.commandLine());
     }
 
     @Command(

@@ -4,11 +4,6 @@ package io.quorummq.cli.cluster;
 import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.Terminal;
-import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.control.protocol.AdminCommands;
-import io.quorummq.control.protocol.AdminRequests.ConfigApplyRequest;
-import io.quorummq.control.protocol.AdminRequests.ConfigDiffRequest;
-import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ConfigReport;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.SettingsWarnings;
@@ -21,8 +16,7 @@ import picocli.CommandLine;
  *
  * @param isOutdated whether the document is the instance's own file, and is older than the revision in effect
  */
-record ConfigChange(
-        ClusterConnector.Session session, BrokerDocument document, boolean isOutdated, CommandLine command) {
+record ConfigChange(LiveSettings settings, BrokerDocument document, boolean isOutdated, CommandLine command) {
 
     int diff() {
         var report = preview();
@@ -50,8 +44,7 @@ record ConfigChange(
     }
 
     private ConfigReport preview() {
-        var request = new ConfigDiffRequest(document.text(), session.cluster().self());
-        var report = session.client().call(Call.of(AdminCommands.CONFIG_DIFF, request));
+        var report = settings.diff(document.text());
         if (report.faults().isEmpty()) {
             print("", report.changes());
             print("warning: ", report.warnings());
@@ -83,9 +76,7 @@ record ConfigChange(
                         + " confirmed" + (answer.isEmpty() ? "; add --yes to apply them" : ""));
             }
         }
-        var request =
-                new ConfigApplyRequest(document.text(), session.cluster().self(), expected, isDestructive, restored);
-        var result = session.client().call(Call.of(AdminCommands.CONFIG_APPLY, request));
+        var result = settings.apply(document.text(), expected, isDestructive, restored);
         var out = command.getOut();
         out.println(
                 result.revision() == expected

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.client.ClusterOptions;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
@@ -9,10 +9,6 @@ import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.output.TextTable;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.config.InstanceDirectory;
-import io.quorummq.control.protocol.AdminCommands;
-import io.quorummq.control.protocol.AdminRequests.RevisionRequest;
-import io.quorummq.control.protocol.Call;
-import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.ConfigRevision;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.ConfigurationException;
@@ -42,7 +38,8 @@ import picocli.CommandLine.Spec;
         versionProvider = VersionProvider.class)
 public final class ConfigCommand implements Runnable {
 
-    private static final String FILE = "A broker.xml (default: the one in the instance directory)";
+    private static final String FILE =
+            "A broker.xml (default: the one in the instance directory; required with --endpoint)";
     private static final String YES = "Do not ask before deleting messages or removing all security settings";
 
     private final ClusterConnector connector;
@@ -67,11 +64,11 @@ public final class ConfigCommand implements Runnable {
             description =
                     "Validate a file on all nodes, and show what applying it would change. Exits with code 2 if it is invalid.")
     int diff(
-            @Mixin HomeOption home,
+            @Mixin ClusterOptions cluster,
             @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE) @Nullable Path file) {
-        var document = read(home.home(), file);
-        try (var session = connector.open(home.home())) {
-            return new ConfigChange(session, document, isOutdated(home.home(), file), spec.commandLine()).diff();
+        var document = read(cluster, file);
+        try (var settings = open(cluster)) {
+            return new ConfigChange(settings, document, isOutdated(cluster.home(), file), spec.commandLine()).diff();
         }
     }
 
@@ -81,17 +78,21 @@ public final class ConfigCommand implements Runnable {
             description =
                     "Put the live settings of a file into effect on all shards. Exits with code 1 if a shard has not carried out all of them.")
     int apply(
-            @Mixin HomeOption home,
+            @Mixin ClusterOptions cluster,
             @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE) @Nullable Path file,
             @Option(names = "--yes", description = YES) boolean isConfirmed) {
-        var document = read(home.home(), file);
-        try (var session = connector.open(home.home())) {
-            return new ConfigChange(session, document, isOutdated(home.home(), file), spec.commandLine())
+        var document = read(cluster, file);
+        try (var settings = open(cluster)) {
+            return new ConfigChange(settings, document, isOutdated(cluster.home(), file), spec.commandLine())
                     .apply(prompt(isConfirmed));
         }
     }
 
-    private static BrokerDocument read(InstanceDirectory home, @Nullable Path file) {
+    private BrokerDocument read(ClusterOptions cluster, @Nullable Path file) {
+        if (file == null && cluster.isRemote()) {
+            throw new ParameterException(spec.commandLine(), "--endpoint requires a FILE");
+        }
+        var home = cluster.home();
         return BrokerDocument.read(file == null ? home.brokerXml() : file.toAbsolutePath(), home.directory());
     }
 
@@ -107,10 +108,10 @@ public final class ConfigCommand implements Runnable {
             name = "history",
             mixinStandardHelpOptions = true,
             description = "List the latest revisions of the live settings, beginning with the one in effect.")
-    void history(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson)
+    void history(@Mixin ClusterOptions cluster, @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
-        try (var session = connector.open(home.home())) {
-            var history = session.client().call(Call.of(AdminCommands.CONFIG_HISTORY));
+        try (var settings = open(cluster)) {
+            var history = settings.history();
             var out = spec.commandLine().getOut();
             if (isJson) {
                 JsonPrinter.print(out, Json.parse(JsonCodec.bytes(history)));
@@ -138,13 +139,13 @@ public final class ConfigCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Print the live settings as a file that can be edited and applied.")
     void show(
-            @Mixin HomeOption home,
+            @Mixin ClusterOptions cluster,
             @Parameters(arity = "0..1", paramLabel = "REVISION", description = "Revision (default: the one in effect)")
                     @Nullable
                     Long number,
             @Option(names = "--with-secrets", description = "Do not hide passwords") boolean hasSecrets) {
-        try (var session = connector.open(home.home())) {
-            var document = BrokerDocument.parse(fetch(session.client(), number).xml());
+        try (var settings = open(cluster)) {
+            var document = BrokerDocument.parse(settings.revision(number).xml());
             var out = spec.commandLine().getOut();
             out.print(ascii((hasSecrets ? document : document.masked()).text()));
             out.flush();
@@ -158,8 +159,10 @@ public final class ConfigCommand implements Runnable {
         return text.toString();
     }
 
-    private static ConfigRevision fetch(ClusterClient client, @Nullable Long number) {
-        return ConfigRevision.parse(client.call(Call.of(AdminCommands.CONFIG_SHOW, new RevisionRequest(number))));
+    private LiveSettings open(ClusterOptions cluster) {
+        return cluster.remote()
+                .<LiveSettings>map(LiveSettings.Remote::new)
+                .orElseGet(() -> new LiveSettings.OfInstance(connector.open(cluster.home())));
     }
 
     @Command(
@@ -167,18 +170,18 @@ public final class ConfigCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Apply the settings of an earlier revision again. Deleted messages are not restored.")
     int rollback(
-            @Mixin HomeOption home,
+            @Mixin ClusterOptions cluster,
             @Parameters(arity = "0..1", paramLabel = "REVISION", description = "Revision (default: the previous one)")
                     @Nullable
                     Long number,
             @Option(names = "--yes", description = YES) boolean isConfirmed) {
-        try (var session = connector.open(home.home())) {
-            var current = fetch(session.client(), null).number();
+        try (var settings = open(cluster)) {
+            var current = settings.revision(null).number();
             if (current == 0) {
                 throw new ConfigurationException("there is nothing to roll back: no configuration has been applied");
             }
-            var earlier = fetch(session.client(), number == null ? Long.valueOf(current - 1) : number);
-            return new ConfigChange(session, BrokerDocument.parse(earlier.xml()), false, spec.commandLine())
+            var earlier = settings.revision(number == null ? Long.valueOf(current - 1) : number);
+            return new ConfigChange(settings, BrokerDocument.parse(earlier.xml()), false, spec.commandLine())
                     .rollBack(current, earlier.number(), prompt(isConfirmed));
         }
     }

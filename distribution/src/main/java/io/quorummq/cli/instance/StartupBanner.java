@@ -8,6 +8,7 @@ import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HttpSignature;
 import io.quorummq.node.Node;
+import io.quorummq.rest.api.RestApi;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.time.InstantSource;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class StartupBanner {
     private static final String PATH = "/v2/index.php";
-    private static final String REST_PATH = "/api/v1";
 
     private final Node node;
     private final InstanceDirectory home;
@@ -47,7 +47,7 @@ final class StartupBanner {
         out.println("QuorumMQ " + VersionProvider.text() + ", home " + home.directory());
         for (var endpoint : node.cmqEndpoints()) {
             out.println("  CMQ HTTP   " + ClientUrlFormatter.of(endpoint));
-            out.println("  REST API   " + ClientUrlFormatter.of(endpoint) + REST_PATH);
+            out.println("  REST API   " + ClientUrlFormatter.of(endpoint) + RestApi.ROOT);
         }
         for (var acceptor : node.acceptors()) {
             out.printf("  %-9s  %s%n", acceptor.name(), ClientUrlFormatter.of(acceptor));

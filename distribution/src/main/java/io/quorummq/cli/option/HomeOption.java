@@ -3,6 +3,7 @@ package io.quorummq.cli.option;
 
 import io.quorummq.config.InstanceDirectory;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -16,6 +17,11 @@ public final class HomeOption {
             paramLabel = "DIR",
             description = "Instance directory of the node (default: $QUORUMMQ_HOME, otherwise ./quorummq-data)")
     private @Nullable Path directory;
+
+    /** Returns the value of the option. */
+    public Optional<Path> given() {
+        return Optional.ofNullable(directory);
+    }
 
     public InstanceDirectory home() {
         if (directory != null) {

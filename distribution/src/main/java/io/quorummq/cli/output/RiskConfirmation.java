@@ -13,10 +13,14 @@ public final class RiskConfirmation {
 
     /** Returns when the user has accepted the risk that the command has printed, and throws otherwise. */
     public void require(CommandLine command, ConfirmationPrompt prompt) {
+        ask(command, isConfirmed ? question -> Optional.of(true) : prompt);
+    }
+
+    /** Works like {@link #require} for a command that has its own option. */
+    public static void ask(CommandLine command, ConfirmationPrompt prompt) {
         command.getOut().flush();
-        var isAccepted = isConfirmed
-                || prompt.confirm("Continue?")
-                        .orElseThrow(() -> new IllegalStateException("nothing was changed; add --yes to confirm"));
+        boolean isAccepted = prompt.confirm("Continue?")
+                .orElseThrow(() -> new IllegalStateException("nothing was changed; add --yes to confirm"));
         if (!isAccepted) {
             throw new IllegalStateException("canceled; nothing was changed");
         }

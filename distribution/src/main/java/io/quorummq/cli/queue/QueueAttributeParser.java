@@ -32,7 +32,13 @@ final class QueueAttributeParser {
 
     /** Parses queue attributes as described for {@link AttributeParser#parse}. */
     static Map<String, String> parse(CommandLine command, List<String> words) {
-        return WORDS.parse(command, words);
+        var attributes = WORDS.parse(command, words);
+        // As in the REST API, the kind of a dead-letter policy follows from its limit.
+        var isByAge = attributes.containsKey("maxTimeToLive");
+        if (isByAge != attributes.containsKey("maxReceiveCount")) {
+            attributes.putIfAbsent("policy", isByAge ? "1" : "0");
+        }
+        return attributes;
     }
 
     /**

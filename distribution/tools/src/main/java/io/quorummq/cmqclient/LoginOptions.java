@@ -43,6 +43,12 @@ public final class LoginOptions {
 
     /** Creates the options for a command with the given environment and working directory. */
     public LoginOptions(Map<String, String> environment, Path workingDirectory) {
+        this(environment, workingDirectory, null);
+    }
+
+    /** Creates the options for a command that parses {@code --home} itself. */
+    public LoginOptions(Map<String, String> environment, Path workingDirectory, @Nullable Path home) {
+        this.home = home;
         this.environment = Map.copyOf(environment);
         this.workingDirectory = workingDirectory;
     }

@@ -6,6 +6,7 @@ import io.quorummq.core.tenant.TenantDirectory.PartialStatistics;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.ReplyMerger;
 import io.quorummq.rest.action.RequestParams;
@@ -20,6 +21,7 @@ public final class DescribeTenants implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var list = ListRequest.of(params, queues.inventory());
         var withShard = queues.seesShards();
+        var after = Pagination.after(params).orElse("");
         CompletionStage<PartialStatistics> statistics = params.allowsPartial()
                 ? queues.partialTenantStatistics()
                 : queues.tenantStatistics().thenApply(all -> new PartialStatistics(all, List.of()));
@@ -27,7 +29,9 @@ public final class DescribeTenants implements Action {
             var unavailable = found.unavailableShards();
             var page = list.page(
                     "tenantList",
-                    found.tenants(),
+                    found.tenants().stream()
+                            .filter(one -> one.tenant().name().value().compareTo(after) > 0)
+                            .toList(),
                     one -> one.tenant().name().value(),
                     one -> members(one, withShard, unavailable));
             return (unavailable.isEmpty() ? page : page.put(ReplyMerger.UNAVAILABLE_SHARDS, unavailable)).reply();

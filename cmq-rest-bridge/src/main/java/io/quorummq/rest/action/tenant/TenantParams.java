@@ -8,15 +8,15 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /** Reads a tenant's name and limits from request parameters. */
-final class TenantParams {
+public final class TenantParams {
     private TenantParams() {}
 
-    static TenantName name(RequestParams params) {
+    public static TenantName name(RequestParams params) {
         return new TenantName(params.required("tenantName"));
     }
 
     /** Returns the limits given in the request. The value {@code none} removes a limit. */
-    static Map<Quota, Long> limits(RequestParams params) {
+    public static Map<Quota, Long> limits(RequestParams params) {
         var limits = new EnumMap<Quota, Long>(Quota.class);
         for (var quota : Quota.values()) {
             if (params.text(quota.parameter()).filter("none"::equalsIgnoreCase).isPresent()) {

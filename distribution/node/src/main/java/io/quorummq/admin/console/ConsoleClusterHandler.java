@@ -8,7 +8,6 @@ import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterOverview;
 import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.LineSanitizer;
@@ -35,8 +34,6 @@ public final class ConsoleClusterHandler {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(15);
     /** A transfer ends when the new leader has loaded its queues. */
     private static final Duration TRANSFER_MAX = Duration.ofMinutes(2);
-    /** The status is shown without the placement if that takes longer. */
-    private static final Duration PLACEMENT_MAX = Duration.ofSeconds(3);
 
     private static final int TENANTS_SHOWN_MAX = 100;
 
@@ -66,20 +63,10 @@ public final class ConsoleClusterHandler {
     CompletableFuture<byte[]> status(Credential user) {
         var status = send(AdminCommands.status(false));
         return user.tenant().isDefault()
-                ? status.thenCompose(this::withPlacement)
+                ? status.thenCompose(all -> ClusterOverview.of(all, cluster))
+                        .thenApply(all -> Json.bytes(all.members()))
                 : status.thenApply(
                         all -> JsonCodec.bytes(TenantClusterView.of(all, shardOf.applyAsInt(user.tenant()))));
-    }
-
-    private CompletableFuture<byte[]> withPlacement(ClusterStatus status) {
-        if (!ClusterOverview.hasPlacement(status)) {
-            return CompletableFuture.completedFuture(JsonCodec.bytes(status));
-        }
-        return Call.of(AdminCommands.PLAN)
-                .withTimeout(PLACEMENT_MAX)
-                .executeWith(cluster)
-                .thenApply(plan -> Json.bytes(new ClusterOverview(status, plan).members()))
-                .exceptionally(unavailable -> JsonCodec.bytes(status));
     }
 
     /** Returns the properties of a credential that the console may display. Keys are never included. */

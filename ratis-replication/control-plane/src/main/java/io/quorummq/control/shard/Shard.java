@@ -47,6 +47,9 @@ public final class Shard implements AutoCloseable {
     public static final String RECOVERY_HINT =
             "If most nodes are lost for good, see docs/operations/disaster-recovery.md";
 
+    /** The words by which the rejection of a command shows that it may succeed after an election. */
+    public static final String NO_LEADER = "currently has no leader";
+
     private final ReplicaSpec spec;
     private final ShardId id;
     private final InstantSource wall;
@@ -326,7 +329,7 @@ public final class Shard implements AutoCloseable {
 
     /** Returns the error for a request that needs the leader. */
     public String noLeaderMessage() {
-        return (number() == 0 ? "the cluster" : "shard " + name()) + " currently has no leader: try again in a moment. "
+        return (number() == 0 ? "the cluster" : "shard " + name()) + " " + NO_LEADER + ": try again in a moment. "
                 + RECOVERY_HINT;
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.cli.admin;
 
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.configuration.AppliedConfiguration;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
 import io.quorummq.control.protocol.Call;
@@ -13,6 +14,7 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.definitions.User;
 import io.quorummq.definitions.UserRegistry;
 import io.quorummq.replication.identity.IdentityFiles;
 import java.nio.file.Files;
@@ -22,29 +24,34 @@ import java.util.List;
  * Manages the credentials of an instance for the CLI: in its credential file before the first start, and in the running
  * cluster afterwards.
  */
-interface CredentialAdmin extends UserRegistry {
-    /** Removes a credential. Throws {@link CredentialException} if the ID does not exist. */
-    void remove(String secretId);
+final class LocalUsers {
+    private LocalUsers() {}
 
     /**
      * Returns the implementation that suits the instance. The credential file only seeds a new cluster, so changing it
      * after the first start would have no effect.
      */
-    static CredentialAdmin of(InstanceDirectory home, ClusterConnector connector) {
+    static UserRegistry of(InstanceDirectory home, ClusterConnector connector) {
         if (!Files.exists(home.credentials())) {
             throw new ConfigurationException("no instance directory at " + home.directory()
                     + ": specify one with --home or QUORUMMQ_HOME, or create one with 'quorummq create'");
         }
         return new IdentityFiles(home.data()).identity().isPresent()
-                ? new ClusterCredentialAdmin(home, connector)
-                : new FileCredentialAdmin(home, CredentialFile.open(home.credentials(), System::nanoTime));
+                ? new InCluster(home, connector)
+                : new InFile(home, CredentialFile.open(home.credentials(), System::nanoTime));
     }
 
     /** Edits the credential file of an instance that has never been started. */
-    record FileCredentialAdmin(InstanceDirectory home, CredentialFile file) implements CredentialAdmin {
+    record InFile(InstanceDirectory home, CredentialFile file) implements UserRegistry {
+
         @Override
-        public List<Credential> list() {
-            return file.list();
+        public List<User> list() {
+            return file.list().stream().map(User::of).toList();
+        }
+
+        @Override
+        public boolean enforcesRoles() {
+            return BrokerConfiguration.read(home.brokerXml(), home.directory()).hasPermissions();
         }
 
         @Override
@@ -55,8 +62,7 @@ interface CredentialAdmin extends UserRegistry {
             if (added.target() != null) {
                 throw nearNeedsCluster();
             }
-            var hasPermissions =
-                    BrokerConfiguration.read(home.brokerXml(), home.directory()).hasPermissions();
+            var hasPermissions = enforcesRoles();
             if (added.roles() != null && !hasPermissions) {
                 throw CredentialException.noPermissions();
             }
@@ -65,9 +71,7 @@ interface CredentialAdmin extends UserRegistry {
 
         @Override
         public void change(String secretId, CredentialChange change) {
-            if (change.roles() != null
-                    && !BrokerConfiguration.read(home.brokerXml(), home.directory())
-                            .hasPermissions()) {
+            if (change.roles() != null && !enforcesRoles()) {
                 throw CredentialException.noPermissions();
             }
             if (change.near() != null) {
@@ -88,11 +92,19 @@ interface CredentialAdmin extends UserRegistry {
     }
 
     /** Edits the credentials through the running cluster, once the instance has been started. */
-    record ClusterCredentialAdmin(InstanceDirectory home, ClusterConnector connector) implements CredentialAdmin {
+    record InCluster(InstanceDirectory home, ClusterConnector connector) implements UserRegistry {
 
         @Override
-        public List<Credential> list() {
-            return call(Call.of(AdminCommands.CREDENTIAL_LIST)).credentials();
+        public List<User> list() {
+            return call(Call.of(AdminCommands.CREDENTIAL_LIST)).credentials().stream()
+                    .map(User::of)
+                    .toList();
+        }
+
+        @Override
+        public boolean enforcesRoles() {
+            return AppliedConfiguration.hadPermissionsIn(
+                    home.configurationFiles(), BrokerConfiguration.read(home.brokerXml(), home.directory()));
         }
 
         @Override

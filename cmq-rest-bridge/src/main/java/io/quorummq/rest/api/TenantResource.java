@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.api;
+
+import static io.quorummq.rest.api.Field.flag;
+import static io.quorummq.rest.api.Field.integer;
+import static io.quorummq.rest.api.Field.objects;
+import static io.quorummq.rest.api.Field.text;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.rest.action.Pagination;
+import io.quorummq.rest.json.JsonValues;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.core.Response;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** Creates, lists, limits and deletes tenants. */
+@Path(RestApi.ROOT)
+public final class TenantResource {
+
+    private static final String ONE = "tenants/{tenant}";
+
+    static final Schema TENANT = Schema.of(text("name").as("tenantName").required(), integer("shard"), flag("spread"))
+            .and(AttributeSchemas.TENANT)
+            .and(
+                    integer("queues").required(),
+                    integer("topics").required(),
+                    integer("subscriptions").required(),
+                    integer("connections").required(),
+                    integer("messages").required(),
+                    integer("leasedMessages").as("leased").required(),
+                    integer("delayedMessages").as("delayed").required());
+    static final Schema TENANT_PAGE = Schema.of(objects("tenants", TENANT).required(), Paging.NEXT_CURSOR);
+
+    /** The actions report all of these as an invalid value, so only their explanations tell them apart. */
+    private static final Map<String, ProblemType> PROBLEMS = Map.of(
+            "allowed: a tenant that 'quorummq tenant list' shows", ProblemType.TENANT_NOT_FOUND,
+            "because this tenant already exists", ProblemType.ALREADY_EXISTS,
+            "; this one has ", ProblemType.CONFLICT);
+
+    @GET
+    @Path("tenants")
+    public CompletionStage<Response> listTenants(ContainerRequestContext context) {
+        var call = RestCall.ofCluster(context, Paging.QUERY, Schema.NONE, Schema.NONE);
+        var selection = Paging.Selection.of(call);
+        call.parameters().put(Pagination.AFTER, selection.after());
+        return describe(call, all -> RestCall.json(HttpStatus.OK_200, selection.page("tenants", all)));
+    }
+
+    @PUT
+    @Path(ONE)
+    public CompletionStage<Response> createTenant(ContainerRequestContext context) {
+        var call = RestCall.ofCluster(context, Schema.NONE, AttributeSchemas.TENANT.and(integer("shard")), TENANT);
+        return perform(call, "CreateTenant", HttpStatus.CREATED_201);
+    }
+
+    @GET
+    @Path(ONE)
+    public CompletionStage<Response> getTenant(ContainerRequestContext context) {
+        var call = RestCall.ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE);
+        var name = call.required("tenantName");
+        return describe(
+                call.byDefault("searchWord", name),
+                all -> all.filter(tenant -> name.equals(tenant.get("name")))
+                        .findAny()
+                        .map(tenant -> RestCall.json(HttpStatus.OK_200, tenant))
+                        .orElseGet(() -> call.respond(notFound(name))));
+    }
+
+    @PATCH
+    @Path(ONE)
+    public CompletionStage<Response> updateTenant(ContainerRequestContext context) {
+        var call = RestCall.ofCluster(context, Schema.NONE, AttributeSchemas.TENANT.and(flag("spread")), TENANT);
+        return perform(call, "SetTenantAttributes", HttpStatus.NO_CONTENT_204);
+    }
+
+    @DELETE
+    @Path(ONE)
+    public CompletionStage<Response> deleteTenant(ContainerRequestContext context) {
+        var call = RestCall.ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE);
+        return perform(call, "DeleteTenant", HttpStatus.NO_CONTENT_204);
+    }
+
+    private static CompletionStage<Response> describe(
+            RestCall call, Function<Stream<Map<String, Object>>, Response> response) {
+        call.parameters().put("limit", "1000");
+        return call.perform(
+                "DescribeTenants",
+                reply -> response.apply(
+                        JsonValues.objects(reply, "tenantList").stream().map(tenant -> {
+                            var members = new HashMap<>(tenant);
+                            members.putIfAbsent("spread", 0);
+                            return TENANT.select(members);
+                        })));
+    }
+
+    private static CompletionStage<Response> perform(RestCall call, String action, int status) {
+        return call.execute(action).thenApply(reply -> {
+            if (reply.outcome() == CmqError.SUCCESS) {
+                return Response.status(status).build();
+            }
+            var problem = call.problemOf(reply);
+            return call.respond(PROBLEMS.entrySet().stream()
+                    .filter(known -> problem.detail().contains(known.getKey()))
+                    .findAny()
+                    .map(known -> known.getValue().because(problem.detail()))
+                    .orElse(problem));
+        });
+    }
+
+    private static Problem notFound(String name) {
+        return ProblemType.TENANT_NOT_FOUND.because("The tenant does not exist (tenant=" + Problem.shown(name) + ")");
+    }
+}

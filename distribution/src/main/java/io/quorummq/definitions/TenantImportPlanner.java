@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.definitions.PlannedChange.ImportPhase;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.tenant.TenantParams;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Validates a tenant in a definitions file and plans the changes that create it or set its limits. */
+record TenantImportPlanner(DefinitionsImport plan) {
+
+    /** The attributes of a new tenant. */
+    static final Map<String, Object> DEFAULTS = defaults();
+
+    private static Map<String, Object> defaults() {
+        var members = new HashMap<String, Object>(Map.of("spread", false));
+        Stream.of(Quota.values()).forEach(quota -> members.put(quota.parameter(), Definition.NONE));
+        return Map.copyOf(members);
+    }
+
+    /**
+     * Plans the changes for the tenant itself.
+     *
+     * @param present null if the tenant does not exist yet
+     */
+    void planChanges(Definition tenant, @Nullable Definition present) {
+        var params = new RequestParams(tenant.parameters());
+        TenantParams.name(params);
+        TenantParams.limits(params);
+        var named = tenant.parameters(List.of());
+        if (present == null) {
+            plan.call(ImportPhase.TENANTS, "create " + tenant, "CreateTenant", named);
+        }
+        var changed = tenant.differences(
+                present == null
+                        ? Definition.of(DefinitionSection.TENANTS, named).withDefaults(DEFAULTS)
+                        : present);
+        if (!changed.isEmpty()) {
+            plan.call(
+                    ImportPhase.TENANTS,
+                    "set " + tenant + " " + tenant.show(changed),
+                    "SetTenantAttributes",
+                    tenant.parameters(changed));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.TenantName;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A built-in user as a command sees it.
+ *
+ * @param roles sorted; null if none were ever assigned, which allows everything
+ * @param keys the newest first; empty if the cluster does not disclose them
+ */
+public record User(
+        String secretId,
+        String tenant,
+        @Nullable List<String> roles,
+        Optional<String> near,
+        boolean hasOlderKey,
+        List<String> keys) {
+
+    public static User of(Credential credential) {
+        var roles = credential.roles();
+        return new User(
+                credential.secretId(),
+                credential.tenant().value(),
+                roles == null ? null : List.copyOf(roles),
+                credential.near(),
+                credential.olderKey() != null,
+                credential.keys());
+    }
+
+    /** Returns the tenant of the user with the given ID, or the default tenant if there is no such user. */
+    public static String tenantOf(String secretId, Collection<User> users) {
+        return users.stream()
+                .filter(user -> user.secretId.equals(secretId))
+                .map(User::tenant)
+                .findAny()
+                .orElse(TenantName.DEFAULT.value());
+    }
+
+    public boolean isOfDefaultTenant() {
+        return tenant.equals(TenantName.DEFAULT.value());
+    }
+
+    /** Omits the keys. */
+    @Override
+    public String toString() {
+        return secretId;
+    }
+}

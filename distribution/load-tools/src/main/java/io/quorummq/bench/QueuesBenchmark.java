@@ -158,6 +158,7 @@ final class QueuesBenchmark {
             var last = "last-" + kill + "-";
             queues.send(cmq, kept);
 
+            cluster.awaitHealthy(WAIT_MAX);
             cluster.settle(SETTLE, WAIT_MAX);
             progress.accept("killing " + victim);
             measure("failover", () -> {

@@ -430,8 +430,9 @@ public final class LocalCluster implements AutoCloseable {
     /** Idles, and then waits until no node is in its warm-up, during which it would take longer to become the leader. */
     public void settle(Duration idle, Duration max) throws IOException, InterruptedException {
         poller.sleep(idle);
+        var begun = poller.nanoTicker().getAsLong();
         for (var node : nodes()) {
-            if (!poller.until(max, POLL_PERIOD, () -> !node.isWarmingUp())) {
+            if (!poller.until(max.minus(poller.since(begun)), POLL_PERIOD, () -> !node.isWarmingUp())) {
                 throw new IOException(node + " is still warming up after " + max.toSeconds() + " s");
             }
         }

@@ -5,12 +5,12 @@ import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.FileTrees;
+import io.quorummq.core.thread.FutureFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -45,7 +45,7 @@ public final class LogConfigCheck {
                 check.check(LogConfigFile.read(file, format));
             }
         } catch (IOException | RuntimeException e) {
-            check.add(Level.ERROR, Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            check.add(Level.ERROR, FutureFailure.text(e));
         }
         return check.findings.stream().distinct().toList();
     }

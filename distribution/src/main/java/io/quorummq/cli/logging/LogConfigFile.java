@@ -22,11 +22,12 @@ final class LogConfigFile {
     static Optional<ConfigurationSource> converted(Path file, LogFormat format) {
         try {
             var bytes = Files.readAllBytes(file);
-            if (format == LogFormat.TEXT && TextFile.decode(bytes).equals(new String(bytes, UTF_8))) {
+            var text = TextFile.decode(bytes);
+            if (format == LogFormat.TEXT && text.equals(new String(bytes, UTF_8))) {
                 return Optional.empty();
             }
             var escaped = new ByteArrayOutputStream();
-            read(file, format).store(escaped, null);
+            parse(text, format).store(escaped, null);
             return Optional.of(new ConfigurationSource(new ByteArrayInputStream(escaped.toByteArray()), file.toFile()));
         } catch (IOException | IllegalArgumentException reportedByLog4j) {
             return Optional.empty();
@@ -35,8 +36,12 @@ final class LogConfigFile {
 
     /** Throws {@link IllegalArgumentException} for a malformed escape sequence. */
     static Properties read(Path file, LogFormat format) throws IOException {
+        return parse(TextFile.decode(Files.readAllBytes(file)), format);
+    }
+
+    private static Properties parse(String text, LogFormat format) throws IOException {
         var settings = new Properties();
-        settings.load(new StringReader(TextFile.decode(Files.readAllBytes(file))));
+        settings.load(new StringReader(text));
         if (format == LogFormat.JSON) {
             useJsonLayouts(settings);
         }

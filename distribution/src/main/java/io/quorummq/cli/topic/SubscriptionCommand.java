@@ -49,8 +49,7 @@ public final class SubscriptionCommand implements Runnable {
             "Message filter: filterTag or bindingKey, up to five times. For an HTTP endpoint also:"
                     + " notifyStrategy (EXPONENTIAL_DECAY_RETRY, BACKOFF_RETRY), notifyContentFormat (JSON,"
                     + " SIMPLIFIED, CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueueName and"
-                    + " signatureKey (none removes either), ordered (1 makes each message wait for the"
-                    + " previous one), and includeMetadata (0 leaves out message properties and header fields)";
+                    + " signatureKey (none removes either), ordered and includeMetadata (0 or 1)";
 
     @Mixin
     private CmqCommandSupport commands;

@@ -88,8 +88,14 @@ public final class SyncedFiles {
         channel.force(true);
     }
 
-    /** Makes the entries of a directory durable. */
+    /**
+     * Makes the entries of a directory durable. Does nothing on a file system without POSIX attributes, as on Windows,
+     * where a directory cannot be opened.
+     */
     public static void syncDirectory(Path directory) throws IOException {
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            return;
+        }
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -2,6 +2,7 @@
 package io.quorummq.replication.store;
 
 import io.quorummq.core.file.OwnerOnlyFiles;
+import io.quorummq.core.file.SyncedFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -90,8 +91,8 @@ public final class LocalDisk implements Disk {
     @Override
     public void fsyncDirectory(String directory) throws IOException {
         boolean interrupted = Thread.interrupted();
-        try (var channel = FileChannel.open(at(directory), StandardOpenOption.READ)) {
-            channel.force(true);
+        try {
+            SyncedFiles.syncDirectory(at(directory));
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

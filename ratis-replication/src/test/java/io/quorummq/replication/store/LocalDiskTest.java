@@ -3,13 +3,16 @@ package io.quorummq.replication.store;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,6 +25,17 @@ import org.junit.jupiter.api.io.TempDir;
 final class LocalDiskTest {
     @TempDir
     private Path directory;
+
+    @Test
+    void directoryIsSyncedOnlyWithPosixSupport() throws IOException {
+        try (var zip = FileSystems.newFileSystem(directory.resolve("disk.zip"), Map.of("create", "true"))) {
+            var disk = new LocalDisk(zip.getPath("/store"));
+
+            assertThatCode(() -> disk.fsyncDirectory("")).doesNotThrowAnyException();
+        }
+        assertThatThrownBy(() -> new LocalDisk(directory).fsyncDirectory("missing"))
+                .isInstanceOf(IOException.class);
+    }
 
     @Test
     void filesSurviveARestartOnARealDisk() throws IOException {

@@ -66,18 +66,25 @@ public final class LocalCluster implements AutoCloseable {
 
     private volatile int shardCount;
 
-    private LocalCluster(ClusterSettings settings, SecureRandom random, LongSupplier nanoTime) {
+    private LocalCluster(ClusterSettings settings, Launcher launcher, SecureRandom random, LongSupplier nanoTime) {
         this.shardCount = settings.shards();
         this.settings = settings;
         this.credential = InitialCredentialProvider.generate(random);
         this.random = random;
         this.poller = new Poller(nanoTime, Poller.SYSTEM.sleeper());
-        this.commands = new NodeCommands(settings, credential);
+        this.commands = new NodeCommands(settings, launcher, credential);
         this.placement = new LocalPlacement(this, poller);
     }
 
     /** Creates the instance directories and the system resources that they need, without starting any node. */
     public static LocalCluster create(ClusterSettings settings, SecureRandom random, LongSupplier nanoTime)
+            throws IOException, InterruptedException {
+        return create(settings, Launcher.SCRIPT, random, nanoTime);
+    }
+
+    /** Creates a cluster whose processes are started by the given launcher. */
+    public static LocalCluster create(
+            ClusterSettings settings, Launcher launcher, SecureRandom random, LongSupplier nanoTime)
             throws IOException, InterruptedException {
         for (var need : settings.needs()) {
             var missing = need.missing();
@@ -85,7 +92,7 @@ public final class LocalCluster implements AutoCloseable {
                 throw new ClusterFailure(missing.get());
             }
         }
-        var cluster = new LocalCluster(settings, random, nanoTime);
+        var cluster = new LocalCluster(settings, launcher, random, nanoTime);
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
         try {
             cluster.createNodes();

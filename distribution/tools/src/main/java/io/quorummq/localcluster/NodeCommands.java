@@ -8,7 +8,6 @@ import io.quorummq.core.credential.Credential;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,45 +24,41 @@ final class NodeCommands implements AutoCloseable {
     private static final Duration COMMAND_MAX = Duration.ofMinutes(5);
 
     private final ClusterSettings settings;
+    private final Launcher launcher;
     private final Credential credential;
     private final List<NodeProcess> running = new ArrayList<>();
     private boolean isClosed;
 
     /** Creates a runner that uses the given credential for all commands. */
-    NodeCommands(ClusterSettings settings, Credential credential) {
+    NodeCommands(ClusterSettings settings, Launcher launcher, Credential credential) {
         this.settings = settings;
+        this.launcher = launcher;
         this.credential = credential;
     }
 
     /** Creates the instance directories. */
     void create(List<String> words) throws IOException, InterruptedException {
-        var command = new ArrayList<String>();
-        command.add(launcherOfInstallation().toString());
+        var command = new ArrayList<>(launcher.command(settings.installation().directory()));
         command.add("create");
         command.addAll(words);
         if (settings.shards() > 1) {
             command.add("--shards=" + settings.shards());
         }
-        var outcome = execute(command);
+        var outcome = execute(builder(command));
         if (!outcome.isSuccess()) {
             throw new ClusterFailure("failed to set up the test cluster with quorummq create: "
                     + (outcome.err() + outcome.out()).strip());
         }
     }
 
-    private Path launcherOfInstallation() {
-        return settings.installation().directory().resolve("bin").resolve("quorummq");
-    }
-
     /** Starts a node that listens on the given host. */
     NodeProcess run(InstanceDirectory home, String host, NodeFaultLayers parts, Redirect out) throws IOException {
         var command = new ArrayList<String>();
-        command.add(home.launcher().toString());
         command.add("run");
         command.add("-Dquorummq.host=" + host);
         command.add("-Dquorummq.admin.host=" + host);
         settings.properties().forEach((name, value) -> command.add("-D" + name + "=" + value));
-        var builder = builder(parts.inNamespace(command));
+        var builder = builder(home, parts, command);
         builder.environment().putAll(parts.environment());
         return started(builder.redirectOutput(out).redirectError(settings.isLogShown() ? Redirect.INHERIT : out));
     }
@@ -71,21 +66,18 @@ final class NodeCommands implements AutoCloseable {
     /** Runs a CLI command on an instance directory and waits for it to exit. */
     NodeCommandResult execute(InstanceDirectory home, NodeFaultLayers parts, List<String> words)
             throws IOException, InterruptedException {
-        var command = new ArrayList<String>();
-        command.add(home.launcher().toString());
-        command.addAll(words);
-        return execute(parts.inNamespace(command));
+        return execute(builder(home, parts, words));
     }
 
-    private NodeCommandResult execute(List<String> command) throws IOException, InterruptedException {
+    private NodeCommandResult execute(ProcessBuilder builder) throws IOException, InterruptedException {
         var out = Files.createTempFile(settings.directory(), "command-", ".out");
         var err = Files.createTempFile(settings.directory(), "command-", ".err");
         try {
-            var process = started(builder(command).redirectOutput(out.toFile()).redirectError(err.toFile()));
+            var process = started(builder.redirectOutput(out.toFile()).redirectError(err.toFile()));
             try {
                 var exitCode = process.awaitExit(COMMAND_MAX)
-                        .orElseThrow(() -> new ClusterFailure(
-                                String.join(" ", command) + " did not exit within " + COMMAND_MAX.toSeconds() + " s"));
+                        .orElseThrow(() -> new ClusterFailure(String.join(" ", builder.command())
+                                + " did not exit within " + COMMAND_MAX.toSeconds() + " s"));
                 return new NodeCommandResult(exitCode, Files.readString(out, UTF_8), Files.readString(err, UTF_8));
             } finally {
                 process.kill();
@@ -101,8 +93,10 @@ final class NodeCommands implements AutoCloseable {
             throw new IllegalStateException("cannot start a process because the cluster is closed");
         }
         running.removeIf(process -> !process.isAlive());
-        var process = new NodeProcess(builder.start());
+        var child = builder.start();
+        var process = new NodeProcess(child);
         running.add(process);
+        child.getOutputStream().close(); // A command that reads its input must not wait for it.
         return process;
     }
 
@@ -116,9 +110,16 @@ final class NodeCommands implements AutoCloseable {
         running.forEach(NodeProcess::kill);
     }
 
+    private ProcessBuilder builder(InstanceDirectory home, NodeFaultLayers parts, List<String> words) {
+        var command = new ArrayList<>(launcher.command(home.directory()));
+        command.addAll(words);
+        var builder = builder(parts.inNamespace(command));
+        builder.environment().put("QUORUMMQ_HOME", home.directory().toString());
+        return builder;
+    }
+
     private ProcessBuilder builder(List<String> command) {
-        var builder = new ProcessBuilder(command)
-                .redirectInput(Redirect.from(Path.of("/dev/null").toFile()));
+        var builder = new ProcessBuilder(command);
         var environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith(PREFIX) && !name.equals(DEBUG));
         environment.put("QUORUMMQ_SECRET_ID", credential.secretId());

@@ -30,9 +30,10 @@ final class ProcessCluster implements ClusterControl {
     static ProcessCluster start(
             TemporaryInstallation installation, List<Path> classPath, TestConfiguration configuration)
             throws IOException, InterruptedException {
-        var launchable = installation.withLauncher(classPath);
-        var settings = ClusterSettings.plain(launchable, launchable.directory().resolve("nodes"));
-        var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
+        var templates = installation.withTemplates();
+        var settings = ClusterSettings.plain(templates, templates.directory().resolve("nodes"));
+        var launcher = installation.createLauncher(classPath);
+        var cluster = LocalCluster.create(settings, launcher, new SecureRandom(), System::nanoTime);
         try {
             cluster.setWarmUps(0);
             for (var node : cluster.nodes()) {

@@ -3,6 +3,7 @@ package io.quorummq.junit.runtime;
 
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.ShellQuoter;
+import io.quorummq.localcluster.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,11 @@ final class TemporaryInstallation implements AutoCloseable {
     private final Path directory;
 
     TemporaryInstallation() throws IOException {
-        directory = Files.createTempDirectory("quorummq-test-").toAbsolutePath();
+        this(Files.createTempDirectory("quorummq-test-"));
+    }
+
+    TemporaryInstallation(Path emptyDirectory) {
+        directory = emptyDirectory.toAbsolutePath();
     }
 
     /** Returns an installation with the templates needed to create instance directories. */
@@ -31,8 +36,8 @@ final class TemporaryInstallation implements AutoCloseable {
         return new InstallationDirectory(directory);
     }
 
-    /** Returns an installation that can also run nodes, using the JVM of this process and the given class path. */
-    InstallationDirectory withLauncher(List<Path> classPath) throws IOException {
+    /** Returns a launcher that needs no shell. It runs nodes with the JVM of this process and the given class path. */
+    Launcher createLauncher(List<Path> classPath) throws IOException {
         var entries = classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         // Use an argument file, because the class path may exceed the maximum length of a command line.
         var arguments = Files.write(
@@ -51,13 +56,20 @@ final class TemporaryInstallation implements AutoCloseable {
                         .map(word -> '"' + word.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
                         .toList());
         var java = Path.of(System.getProperty("java.home"), "bin", "java");
-        var launcher = Files.createDirectory(directory.resolve("bin")).resolve("quorummq");
-        Files.writeString(launcher, """
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            writeScript(java, arguments);
+        }
+        return instance -> List.of(java.toString(), "@" + arguments);
+    }
+
+    /** Writes the script that {@code bin/quorummq} of a node's instance directory calls if a test runs it. */
+    private void writeScript(Path java, Path arguments) throws IOException {
+        var script = Files.createDirectory(directory.resolve("bin")).resolve("quorummq");
+        Files.writeString(script, """
                 #!/bin/sh
                 exec %s @%s "$@"
                 """.formatted(ShellQuoter.of(java), ShellQuoter.of(arguments)));
-        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-        return withTemplates();
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
     }
 
     private void unpack(String name) throws IOException {

@@ -88,6 +88,12 @@
     <test.heap.max>1g</test.heap.max>
     <!-- The profile "coverage" sets this to its Java agent. -->
     <argLine></argLine>
+    <!-- For the profile "release". A module overrides these if applications depend on it, or if it bundles libraries. -->
+    <release.skipPublishing>true</release.skipPublishing>
+    <release.skipLicenses>true</release.skipLicenses>
+    <release.skipSbom>${release.skipPublishing}</release.skipSbom>
+    <release.licenses>${project.build.directory}/licenses</release.licenses>
+    <release.licenseFiles>**/*LICENSE*,**/*NOTICE*</release.licenseFiles>
   </properties>
 
   <dependencyManagement>
@@ -741,6 +747,185 @@
                   <goal>report</goal>
                 </goals>
                 <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Run by distribution/src/release/build, which is described in RELEASING.md. -->
+      <id>release</id>
+      <build>
+        <resources>
+          <resource>
+            <directory>src/main/resources</directory>
+          </resource>
+          <resource>
+            <!-- The Javadoc plugin packages only a resource directory of this name. -->
+            <directory>${project.build.directory}/maven-shared-archive-resources</directory>
+          </resource>
+        </resources>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>license-and-notice</id>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <phase>generate-resources</phase>
+                <configuration>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                        <include>NOTICE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                  <outputDirectory>${project.build.directory}/maven-shared-archive-resources/META-INF</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>2.7.1</version>
+            <executions>
+              <execution>
+                <id>third-party-list</id>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <phase>prepare-package</phase>
+                <configuration>
+                  <skipAddThirdParty>${release.skipLicenses}</skipAddThirdParty>
+                  <outputDirectory>${release.licenses}</outputDirectory>
+                  <fileTemplate>${maven.multiModuleProjectDirectory}/distribution/src/release/third-party.ftl</fileTemplate>
+                  <excludedGroups>^io\.quorummq</excludedGroups>
+                  <excludedScopes>test,provided</excludedScopes>
+                  <failOnMissing>true</failOnMissing>
+                  <failOnBlacklist>true</failOnBlacklist>
+                  <!-- A library needs at least one of these licenses. -->
+                  <includedLicenses>Apache-2.0|BSD-2-Clause|MIT|EPL-1.0|EPL-2.0|CDDL + GPLv2 with classpath exception</includedLicenses>
+                  <licenseMerges>
+                    <licenseMerge>Apache-2.0|Apache License 2.0|Apache License, 2.0|Apache License Version 2.0|Apache License, Version 2.0</licenseMerge>
+                    <licenseMerge>Apache-2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                    <licenseMerge>EPL-1.0|Eclipse Public License - v 1.0</licenseMerge>
+                    <licenseMerge>EPL-2.0|EPL 2.0|Eclipse Public License 2.0</licenseMerge>
+                    <licenseMerge>MIT|MIT license|Bouncy Castle Licence</licenseMerge>
+                  </licenseMerges>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>third-party-texts</id>
+                <goals>
+                  <goal>unpack-dependencies</goal>
+                </goals>
+                <phase>prepare-package</phase>
+                <configuration>
+                  <skip>${release.skipLicenses}</skip>
+                  <includeScope>runtime</includeScope>
+                  <excludeGroupIds>io.quorummq</excludeGroupIds>
+                  <includes>${release.licenseFiles}</includes>
+                  <excludes>**/*.class</excludes>
+                  <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+                  <outputDirectory>${release.licenses}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+                <configuration>
+                  <skipSource>${release.skipPublishing}</skipSource>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <skip>${release.skipPublishing}</skip>
+                  <doclint>all,-missing</doclint>
+                  <quiet>true</quiet>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <skip>${release.skipSbom}</skip>
+              <skipNotDeployed>false</skipNotDeployed>
+              <includeProvidedScope>false</includeProvidedScope>
+              <outputFormat>json</outputFormat>
+            </configuration>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Runs before the phase "install", so that a release installs nothing in the local repository. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.2.0</version>
+            <configuration>
+              <altDeploymentRepository>release::file:${maven.multiModuleProjectDirectory}/target/release/maven</altDeploymentRepository>
+            </configuration>
+            <executions>
+              <execution>
+                <id>module</id>
+                <goals>
+                  <goal>deploy</goal>
+                </goals>
+                <phase>verify</phase>
+                <configuration>
+                  <skip>${release.skipPublishing}</skip>
+                </configuration>
+              </execution>
+              <execution>
+                <id>parent</id>
+                <goals>
+                  <goal>deploy</goal>
+                </goals>
+                <phase>verify</phase>
+                <inherited>false</inherited>
               </execution>
             </executions>
           </plugin>

@@ -11,6 +11,8 @@
   <properties>
     <!-- Several clusters run in the test process at the same time. -->
     <test.heap.max>2g</test.heap.max>
+    <release.skipLicenses>false</release.skipLicenses>
+    <release.skipSbom>false</release.skipSbom>
   </properties>
   <dependencies>
     <dependency>
@@ -464,7 +466,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/quorummq</src>
-                  <includes>LICENSE,CHANGELOG.md,docs/**</includes>
+                  <includes>LICENSE,NOTICE,CHANGELOG.md,SECURITY.md,docs/**,licenses/**</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/doc/quorummq</prefix>
@@ -473,7 +475,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/quorummq</src>
-                  <includes>haproxy/*,monitoring/*</includes>
+                  <includes>haproxy/*,helm/**,monitoring/*</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/quorummq</prefix>
@@ -525,6 +527,68 @@
                 </goals>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds javax.jms, which is copied to lib without being a dependency, to the licenses and the SBOM. -->
+      <id>release</id>
+      <dependencies>
+        <dependency>
+          <!-- Unlike the jar, the POM does not conflict with jakarta.jms. -->
+          <groupId>jakarta.jms</groupId>
+          <artifactId>jakarta.jms-api</artifactId>
+          <version>${javax-jms.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>third-party-list</id>
+                <configuration>
+                  <excludedScopes>test</excludedScopes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javax-jms-texts</id>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <phase>prepare-package</phase>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>jakarta.jms</groupId>
+                      <artifactId>jakarta.jms-api</artifactId>
+                      <version>${javax-jms.version}</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <includes>${release.licenseFiles}</includes>
+                  <outputDirectory>${release.licenses}/jakarta.jms-api-${javax-jms.version}-jar</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>true</includeProvidedScope>
+            </configuration>
           </plugin>
         </plugins>
       </build>

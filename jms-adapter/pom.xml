@@ -8,6 +8,9 @@
   </parent>
   <artifactId>jms-adapter</artifactId>
   <name>QuorumMQ JMS adapter</name>
+  <properties>
+    <release.skipPublishing>false</release.skipPublishing>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.quorummq</groupId>

@@ -9,6 +9,9 @@
   </parent>
   <artifactId>quorummq-plugin-api</artifactId>
   <name>QuorumMQ plugin API</name>
+  <properties>
+    <release.skipPublishing>false</release.skipPublishing>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -9,6 +9,11 @@
   </parent>
   <artifactId>junit</artifactId>
   <name>QuorumMQ for JUnit</name>
+  <properties>
+    <release.skipPublishing>false</release.skipPublishing>
+    <release.skipLicenses>false</release.skipLicenses>
+    <release.licenses>${project.build.outputDirectory}/META-INF/licenses</release.licenses>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.quorummq</groupId>
@@ -206,5 +211,39 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <resources>
+          <resource>
+            <directory>${project.build.directory}/maven-shared-archive-resources</directory>
+          </resource>
+          <resource>
+            <directory>../src/dist/licenses</directory>
+            <targetPath>META-INF/licenses</targetPath>
+          </resource>
+        </resources>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- The public API, which includes the client that cmq() returns. -->
+              <sourcepath>${project.build.sourceDirectory}:${project.basedir}/../tools/src/main/java</sourcepath>
+              <sourceFileIncludes>
+                <sourceFileInclude>io/quorummq/junit/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorummq/cmqclient/*.java</sourceFileInclude>
+              </sourceFileIncludes>
+              <sourceFileExcludes>
+                <sourceFileExclude>**/LoginOptions.java</sourceFileExclude>
+              </sourceFileExcludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 
 </project>

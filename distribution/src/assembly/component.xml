@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Contents of the distribution: launcher, jars, instance directory templates, manual, and deployment and monitoring files. -->
+<!-- Contents of the distribution: launcher, jars, instance directory templates, manual, licenses, and deployment and monitoring files. -->
 <component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/component-2.2.0.xsd">
   <fileSets>
     <fileSet>
@@ -32,8 +32,10 @@
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>LICENSE</include>
+        <include>NOTICE</include>
         <include>docs/**</include>
         <include>CHANGELOG.md</include>
+        <include>SECURITY.md</include>
       </includes>
       <excludes>
         <exclude>docs/examples/*/target/**</exclude>
@@ -44,6 +46,11 @@
     <fileSet>
       <directory>${project.build.directory}/javax-jms</directory>
       <outputDirectory>lib</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <!-- Generated only by the profile "release". -->
+      <directory>${release.licenses}</directory>
+      <outputDirectory>licenses</outputDirectory>
     </fileSet>
   </fileSets>
   <dependencySets>

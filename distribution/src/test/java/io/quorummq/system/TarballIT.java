@@ -23,6 +23,7 @@ final class TarballIT {
     void readmeCommandsWorkAsWritten() throws Exception {
         try (var machine = Sandbox.boot(scratch)) {
             machine.unpackTarball();
+            machine.run("ls LICENSE NOTICE SECURITY.md licenses/preact/LICENSE");
             var steps = findAll(COMMANDS, machine.run("cat README.md"));
             assertThat(steps).hasSize(4);
 

@@ -4,6 +4,7 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ final class DebianPackageIT {
             packageFollowsDebianPolicy();
             journalHoldsNoSecret();
             upgradeKeepsMessagesAndSettings();
+            checkSwitchesUserOnlyForTheServiceInstance();
             wrongInstanceChangesNothing();
             serviceBecomesANodeOfACluster();
             removalKeepsMessages();
@@ -50,6 +52,7 @@ final class DebianPackageIT {
         machine.run("dpkg-deb --extract quorummq.deb files");
         assertThat(machine.run("cd files/usr/share/doc/quorummq; cat copyright; zcat changelog.gz NEWS.gz"))
                 .contains("common-licenses/Apache-2.0", "quorummq (", "# Changelog");
+        machine.run("cd files/usr/share/doc/quorummq; ls LICENSE NOTICE SECURITY.md licenses/preact/LICENSE");
         configurationIsInEtc();
     }
 
@@ -95,6 +98,19 @@ final class DebianPackageIT {
         machine.run("grep -q edited /etc/quorummq/broker.xml");
         assertThat(machine.run("cd /usr/lib/quorummq/lib; echo distribution-* classes-[0-9]*.jsa"))
                 .matches("distribution-next.jar classes-\\S+");
+    }
+
+    private void checkSwitchesUserOnlyForTheServiceInstance() throws Exception {
+        machine.run("quorummq create /root/own; quorummq check --port-offset 100 /root/own");
+
+        // Only root can read the file that the link points to.
+        machine.run("mv /etc/quorummq/broker.xml /root; ln -s /root/broker.xml /etc/quorummq; chmod 700 /root");
+        for (var arguments : List.of("--port-offset 100", "/var/lib/quorummq/node")) {
+            var outcome = machine.attempt("quorummq check " + arguments);
+            assertThat(outcome.isSuccess()).as(arguments).isFalse();
+            assertThat(outcome.out() + outcome.err()).contains("/var/lib/quorummq/node", "broker.xml");
+        }
+        machine.run("mv /root/broker.xml /etc/quorummq");
     }
 
     private void wrongInstanceChangesNothing() throws Exception {

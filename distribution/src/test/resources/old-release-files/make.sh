@@ -114,7 +114,8 @@ fill_level_4() {
 copy_installation() {
     mkdir -p "$release/installation/lib"
     cp -R "$installation/bin" "$installation/etc" "$release/installation"
-    cp "$installation"/lib/*-SNAPSHOT.jar "$release/installation/lib"
+    version=$(basename "$installation"/lib/distribution-*.jar .jar)
+    cp "$installation"/lib/*-"${version#distribution-}".jar "$release/installation/lib"
 }
 
 # Fills the cluster of these homes and packs what an operator would take along.

@@ -2,9 +2,8 @@
 Third-party libraries in QuorumMQ
 
 The directory that is named after a library holds the license and notice files
-from its jar, if it has any. They also cover the code that the library itself
-bundles. The text of Apache-2.0 is in ../LICENSE, and those of EPL-1.0 and
-EPL-2.0 are in this directory.
+from its jar, if it has any. The text of Apache-2.0 is in ../LICENSE, and those
+of EPL-1.0 and EPL-2.0 are in this directory.
 
 The library htm contains Preact, whose MIT license is in the directory preact.
 

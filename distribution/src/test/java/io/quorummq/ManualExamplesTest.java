@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the manual shows the files in {@code docs/examples} verbatim. {@code ExamplesIT} runs them. */
+/** Checks that the manual links to each example or shows it verbatim. {@code ExamplesIT} runs them. */
 final class ManualExamplesTest {
     private static final Path DOCS = Path.of("..", "docs");
     private static final Pattern MARKER = Pattern.compile("(?m)^<!-- example:");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^<!-- example: (\\S+) -->\\n```\\w*\\n(.*?)^```$");
+    private static final Pattern LINK = Pattern.compile("]\\(\\.\\./(examples/[^)]+)\\)");
     /** Matches the files that running an example in the checkout leaves behind. */
     private static final Pattern GENERATED = Pattern.compile("/(target/|node_modules/|package-lock\\.json$)");
 
@@ -33,10 +34,18 @@ final class ManualExamplesTest {
     }
 
     @Test
-    void everyExampleFileIsIncludedInAPage() throws IOException {
-        var included = includedBlocks().stream().map(Block::file).toList();
+    void everyExampleFileIsIncludedInAPageOrLinkedFromOne() throws IOException {
+        var referenced = new ArrayList<Path>();
+        includedBlocks().forEach(block -> referenced.add(block.file()));
+        for (var page : sourceFiles(DOCS)) {
+            if (page.toString().endsWith(".md")) {
+                LINK.matcher(Files.readString(page, UTF_8))
+                        .results()
+                        .forEach(link -> referenced.add(DOCS.resolve(link.group(1))));
+            }
+        }
 
-        assertThat(included).containsAll(sourceFiles(DOCS.resolve("examples")));
+        assertThat(referenced).containsAll(sourceFiles(DOCS.resolve("examples")));
     }
 
     private static List<Block> includedBlocks() throws IOException {

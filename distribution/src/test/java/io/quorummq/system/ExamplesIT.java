@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs copies of the programs in {@code docs/examples} against one node, with the commands of the manual. */
@@ -58,38 +61,26 @@ final class ExamplesIT {
         }
     }
 
-    @Test
-    void springBootReceivesTheMessageSentFromPython() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"spring-boot, Spring Boot", "spring-amqp, Spring AMQP"})
+    void springReceivesTheMessageSentFromPython(String example, String name) throws Exception {
         TestPrerequisites.pythonModules("proton");
         TestPrerequisites.programs("mvn");
         run("python", PYTHON, "send.py");
 
-        var log = directory.resolve("spring-boot.log");
         // Uses the plugin versions of this build, so that Maven does not download a second version of each.
         var maven = command(
-                        "spring-boot",
-                        "mvn",
-                        "-B",
-                        "-ntp",
-                        "-Dmaven-compiler-plugin.version=3.16.0",
-                        "-Dmaven-resources-plugin.version=3.5.0",
-                        "spring-boot:run")
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            await().atMost(TIMEOUT)
-                    .failFast(() -> assertThat(maven.isAlive()).as(read(log)).isTrue())
-                    .untilAsserted(() -> assertThat(read(log))
-                            .contains("Received: Hello from Python", "Received: Hello from Spring Boot"));
+                example,
+                "mvn",
+                "-B",
+                "-ntp",
+                "-Dmaven-compiler-plugin.version=3.16.0",
+                "-Dmaven-resources-plugin.version=3.5.0",
+                "spring-boot:run");
+        try (var application = new RunningExample(maven, directory, TIMEOUT)) {
+            application.awaitLines("Received: Hello from Python", "Received: Hello from " + name);
             // The listener prints before it acknowledges. Killing it in between would redeliver to the next test.
-            awaitEmptyQueue();
-        } finally {
-            // Maven runs the application in a child process, which would consume the messages of later tests.
-            var children = maven.descendants().toList();
-            children.forEach(ProcessHandle::destroyForcibly);
-            maven.waitFor(10, TimeUnit.SECONDS);
-            maven.destroyForcibly().waitFor();
+            awaitEmptyQueue("orders");
         }
     }
 
@@ -103,10 +94,63 @@ final class ExamplesIT {
 
     @Test
     void nodeJsSendsAndReceives() throws Exception {
-        TestPrerequisites.programs("node", "npm");
-        run("nodejs", "npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
+        installRhea();
 
         assertReceivedAndAcknowledged(run("nodejs", "node", "hello.js"), "Hello from Node.js");
+    }
+
+    @Test
+    void durableSubscribersGetWhatWasPublishedWhileTheyWereStopped() throws Exception {
+        TestPrerequisites.pythonModules("proton");
+        installRhea();
+        try (var python = launch("python", PYTHON, "subscribe.py");
+                var nodeJs = launch("nodejs", "node", "subscribe.js")) {
+            python.awaitLines("Subscribed");
+            nodeJs.awaitLines("Subscribed");
+        }
+
+        run("python", PYTHON, "publish.py");
+        run("nodejs", "node", "publish.js");
+
+        try (var python = launch("python", PYTHON, "subscribe.py");
+                var nodeJs = launch("nodejs", "node", "subscribe.js")) {
+            python.awaitLines("Received: News from Python", "Received: News from Node.js");
+            nodeJs.awaitLines("Received: News from Python", "Received: News from Node.js");
+        }
+    }
+
+    /** The languages share one test, so that the node restarts only once. */
+    @Test
+    void failoverExamplesResendAndContinueAfterTheLossOfTheirNode() throws Exception {
+        TestPrerequisites.pythonModules("proton");
+        TestPrerequisites.programs("go");
+        installRhea();
+        run("go", "go", "build", "-o", "example", "main.go");
+        var go = directory.resolve("examples/go/example").toString();
+
+        try (var python = new FailoverPair("python", Port.AMQP, role -> List.of(PYTHON, "failover_" + role + ".py"));
+                var nodeJs =
+                        new FailoverPair("nodejs", Port.AMQP, role -> List.of("node", "failover-" + role + ".js"));
+                var golang = new FailoverPair("go", Port.CMQ, role -> List.of(go, role))) {
+            var pairs = List.of(python, nodeJs, golang);
+            for (var pair : pairs) {
+                pair.assertMovesToTheNextNodeWithoutLossOrDuplicate();
+            }
+
+            node.kill();
+            try {
+                for (var pair : pairs) {
+                    pair.sender.type("during the outage");
+                }
+            } finally {
+                node.start();
+            }
+
+            for (var pair : pairs) {
+                pair.awaitDelivery("during the outage");
+                pair.sender.finish();
+            }
+        }
     }
 
     @Test
@@ -237,16 +281,28 @@ final class ExamplesIT {
 
     private static void assertReceivedAndAcknowledged(String output, String body) {
         assertThat(output).contains("Received: " + body);
-        awaitEmptyQueue();
+        awaitEmptyQueue("orders");
     }
 
-    private static void awaitEmptyQueue() {
+    private static void awaitEmptyQueue(String queue) {
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(describeQueue()).contains("\"messages\": 0,"));
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(describeQueue(queue)).contains("\"messages\": 0,"));
     }
 
-    private static String describeQueue() throws Exception {
-        return run("http-api", PYTHON, "call.py", "DescribeQueues", "queueName=orders");
+    private static String describeQueue(String queue) throws Exception {
+        return run("http-api", PYTHON, "call.py", "DescribeQueues", "queueName=" + queue);
+    }
+
+    private static void installRhea() throws Exception {
+        TestPrerequisites.programs("node", "npm");
+        if (!Files.exists(directory.resolve("examples/nodejs/node_modules/rhea"))) {
+            run("nodejs", "npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
+        }
+    }
+
+    private static RunningExample launch(String example, String... arguments) throws IOException {
+        return new RunningExample(command(example, arguments), directory, TestCluster.PATIENCE);
     }
 
     private static String runJava(String example) throws Exception {
@@ -287,5 +343,64 @@ final class ExamplesIT {
 
     private static String read(Path file) throws IOException {
         return new String(Files.readAllBytes(file), UTF_8);
+    }
+
+    /** The failover sender and receiver of one language. Their first node is a proxy, and their second the real one. */
+    private static final class FailoverPair implements AutoCloseable {
+        private final String queue;
+        private final LossyProxy senderNode;
+        private final LossyProxy receiverNode;
+        private final RunningExample sender;
+        private final RunningExample receiver;
+
+        FailoverPair(String example, Port port, Function<String, List<String>> programOfRole) throws IOException {
+            queue = "failover-" + example;
+            senderNode = new LossyProxy(node.port(port));
+            receiverNode = new LossyProxy(node.port(port));
+            sender = start(example, programOfRole.apply("send"), senderNode, port);
+            receiver = start(example, programOfRole.apply("receive"), receiverNode, port);
+        }
+
+        private RunningExample start(String example, List<String> program, LossyProxy first, Port port)
+                throws IOException {
+            var scheme = port == Port.CMQ ? "http://" : "";
+            var words = new ArrayList<>(program);
+            words.addAll(List.of(queue, scheme + first.at(), scheme + node.at(port)));
+            return launch(example, words.toArray(String[]::new));
+        }
+
+        void assertMovesToTheNextNodeWithoutLossOrDuplicate() throws IOException {
+            sender.type("before");
+            awaitDelivery("before");
+
+            senderNode.dropResponses();
+            sender.type("unconfirmed");
+            receiver.awaitLines("Received: unconfirmed");
+            awaitEmptyQueue(queue);
+            assertThat(sender.lines("Confirmed")).containsExactly("Confirmed: before");
+            receiverNode.fail();
+            senderNode.fail();
+
+            sender.awaitLines("Confirmed: unconfirmed");
+            sender.type("after");
+            awaitDelivery("after");
+            awaitEmptyQueue(queue);
+            assertThat(receiver.lines("Received"))
+                    .as(queue)
+                    .containsExactly("Received: before", "Received: unconfirmed", "Received: after");
+        }
+
+        void awaitDelivery(String body) {
+            sender.awaitLines("Confirmed: " + body);
+            receiver.awaitLines("Received: " + body);
+        }
+
+        @Override
+        public void close() throws IOException {
+            sender.close();
+            receiver.close();
+            senderNode.close();
+            receiverNode.close();
+        }
     }
 }

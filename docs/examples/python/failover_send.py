@@ -40,7 +40,8 @@ class FailoverSender:
             user=os.environ["QUORUMMQ_SECRET_ID"],
             password=os.environ["QUORUMMQ_SECRET_KEY"],
             allowed_mechs="PLAIN",
-            timeout=10,  # Detects a node that no longer responds.
+            timeout=10,
+            heartbeat=6,  # Detects a node that no longer responds. Without it, close() waits for that node.
         )
         self.sender = self.connection.create_sender(self.queue)
 

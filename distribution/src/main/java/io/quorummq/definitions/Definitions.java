@@ -17,7 +17,7 @@ public final class Definitions {
     private final Map<DefinitionSection, Map<String, Definition>> sections = new EnumMap<>(DefinitionSection.class);
 
     private final Map<String, Definitions> tenants = new LinkedHashMap<>();
-    private final Map<Definition, Long> messages = new IdentityHashMap<>();
+    private final Map<Definition, Usage> usages = new IdentityHashMap<>();
 
     Definitions() {}
 
@@ -46,14 +46,14 @@ public final class Definitions {
         return put(tenant);
     }
 
-    /** Adds a queue or subscription of a cluster, with the number of its messages. */
-    void put(Definition definition, long messageCount) {
+    /** Adds a queue, topic or subscription of a cluster. */
+    void put(Definition definition, Usage usage) {
         put(definition);
-        messages.put(definition, messageCount);
+        usages.put(definition, usage);
     }
 
-    long messagesOf(Definition definition) {
-        return messages.getOrDefault(definition, 0L);
+    Usage usageOf(Definition definition) {
+        return usages.getOrDefault(definition, new Usage(0, Usage.Owner.DEFINITIONS));
     }
 
     public boolean hasUsers() {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * cluster.
  */
 public final class DefinitionsExporter {
+    private static final Map<String, String> WITH_CONFIGURED = Map.of("withConfigured", "1");
+
     private final CmqClient client;
     private final Definitions definitions = new Definitions();
 
@@ -42,9 +44,15 @@ public final class DefinitionsExporter {
 
     /** Returns the tenants with all of their limits, including those that are not set. */
     static List<Definition> tenants(CmqClient client) {
-        return PagedListAction.TENANTS.all(client.actingFor(null), Map.of()).stream()
+        if (!client.actingFor(null)
+                .callAndWait("DescribeTenants", Map.of("limit", "1"))
+                .is("allTenants")) {
+            throw new IllegalStateException(
+                    "the definitions of all tenants require an operator's credential, and a leader of this version");
+        }
+        return PagedListAction.TENANTS.all(client, Map.of()).stream()
                 .map(row -> Definition.of(DefinitionSection.TENANTS, row.members())
-                        .withDefaults(TenantImportPlanner.DEFAULTS))
+                        .withDefaults(TenantImportPlanner.NO_LIMITS))
                 .toList();
     }
 
@@ -58,7 +66,7 @@ public final class DefinitionsExporter {
         Stream.of(DefinitionSection.QUEUES, DefinitionSection.TOPICS, DefinitionSection.SUBSCRIPTIONS)
                 .forEach(export.definitions::open);
         export.addQueues();
-        PagedListAction.TOPICS.all(client, Map.of()).forEach(export::addTopic);
+        PagedListAction.TOPICS.all(client, WITH_CONFIGURED).forEach(export::addTopic);
         if (users != null) {
             export.definitions.open(DefinitionSection.USERS);
             users.stream()
@@ -69,14 +77,14 @@ public final class DefinitionsExporter {
     }
 
     private void addQueues() {
-        for (var queue : PagedListAction.QUEUES.all(client, Map.of())) {
+        for (var queue : PagedListAction.QUEUES.all(client, WITH_CONFIGURED)) {
             if (queue.is("durable") && !queue.text("kind").equals("temporary")) {
                 var members = new HashMap<>(queue.members());
                 QueueImportPlanner.defaults(queue.text("queueName")).forEach(members::remove);
                 if (queue.is("governed")) {
                     members.putAll(attributes(queue.text("queueName")));
                 }
-                definitions.put(Definition.of(DefinitionSection.QUEUES, members), queue.number("messages"));
+                definitions.put(Definition.of(DefinitionSection.QUEUES, members), Usage.of(queue));
             }
         }
     }
@@ -100,12 +108,14 @@ public final class DefinitionsExporter {
         var name = topic.text("topicName");
         var named = Map.of("topicName", name);
         if (topic.text("topicId").isEmpty()) {
-            definitions.put(Definition.of(DefinitionSection.TOPICS, named));
+            definitions.put(Definition.of(DefinitionSection.TOPICS, named), new Usage(0, Usage.Owner.BROKER));
             return;
         }
-        definitions.put(Definition.of(
-                DefinitionSection.TOPICS,
-                client.callAndWait("GetTopicAttributes", named).members()));
+        definitions.put(
+                Definition.of(
+                        DefinitionSection.TOPICS,
+                        client.callAndWait("GetTopicAttributes", named).members()),
+                new Usage(0, Usage.of(topic).owner()));
         for (var listed : PagedListAction.SUBSCRIPTIONS.all(client, named)) {
             var members = new HashMap<>(client.callAndWait(
                             "GetSubscriptionAttributes",
@@ -116,7 +126,7 @@ public final class DefinitionsExporter {
             }
             definitions.put(
                     Definition.of(DefinitionSection.SUBSCRIPTIONS, members),
-                    new ResponseRow(members).number("msgCount"));
+                    new Usage(new ResponseRow(members).number("msgCount"), Usage.Owner.DEFINITIONS));
         }
     }
 

@@ -91,7 +91,7 @@ public final class DefinitionsImport {
             faults.add(0, tenant + " cannot be deleted with --no-users, because its users would remain");
         }
         planObjects(plan, tenant.name());
-        new DeletionPlanner(plan).planPurgeOfBuiltInQueues();
+        new DeletionPlanner(plan).planEmptyTenant();
         call(ImportPhase.DELETED_TENANTS, "delete " + tenant, "DeleteTenant", tenant.parameters(List.of()));
     }
 
@@ -115,10 +115,10 @@ public final class DefinitionsImport {
             new DeletionPlanner(plan).planDeletions();
         }
         if (users != null && tenant != null) {
-            var planner = new UserImportPlanner(plan, users, tenant);
+            var planner = new UserImportPlanner(plan, users, tenant, options.caller());
             plan.planSection(DefinitionSection.USERS, planner::planChanges);
             if (options.deletes()) {
-                planner.planDeletions(options.caller());
+                planner.planDeletions();
             }
         }
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans to delete the queues, topics and subscriptions that the lists of a definitions file lack. A list that the file
- * does not have deletes nothing.
+ * does not have deletes nothing, and what the configuration needs is kept.
  */
 record DeletionPlanner(ImportPlan plan) {
 
@@ -41,12 +41,19 @@ record DeletionPlanner(ImportPlan plan) {
         topics.values().forEach(topic -> remove("delete", topic, ImportPhase.DELETED_TOPICS, "DeleteTopic"));
     }
 
-    /** These queues are deleted with their tenant, which must have no messages by then. */
-    void planPurgeOfBuiltInQueues() {
+    /** Adds what the deletion of the tenant needs. Its built-in queues go with it, but must have no messages by then. */
+    void planEmptyTenant() {
+        for (var section : List.of(DefinitionSection.QUEUES, DefinitionSection.TOPICS)) {
+            plan.present().all(section).stream()
+                    .filter(one -> ownerOf(one) == Usage.Owner.CONFIGURATION
+                            && !ImportPlan.BUILT_IN_QUEUES.contains(one.name()))
+                    .forEach(one -> plan.reject(
+                            one, "the tenant cannot be deleted while broker.xml or the live settings name this"));
+        }
         for (var name : ImportPlan.BUILT_IN_QUEUES) {
             plan.present()
                     .find(DefinitionSection.QUEUES, name)
-                    .filter(queue -> plan.present().messagesOf(queue) > 0)
+                    .filter(queue -> plan.present().usageOf(queue).messages() > 0)
                     .ifPresent(queue -> remove("purge", queue, ImportPhase.DELETED_QUEUES, "PurgeQueue"));
         }
     }
@@ -57,7 +64,16 @@ record DeletionPlanner(ImportPlan plan) {
             plan.present().all(section).forEach(one -> missing.put(one.name(), one));
             plan.wanted().all(section).forEach(one -> missing.remove(one.name()));
         }
+        if (missing.values().stream().anyMatch(one -> ownerOf(one) == Usage.Owner.UNKNOWN)) {
+            throw new IllegalStateException(
+                    "nothing was imported: --delete requires that all nodes are upgraded to this version");
+        }
+        missing.values().removeIf(one -> ownerOf(one) != Usage.Owner.DEFINITIONS);
         return missing;
+    }
+
+    private Usage.Owner ownerOf(Definition present) {
+        return plan.present().usageOf(present).owner();
     }
 
     private List<Definition> remaining(DefinitionSection section, Map<String, Definition> deleted) {
@@ -79,7 +95,7 @@ record DeletionPlanner(ImportPlan plan) {
     }
 
     private void remove(String verb, Definition object, ImportPhase turn, String action) {
-        var messages = plan.present().messagesOf(object);
+        var messages = plan.present().usageOf(object).messages();
         var loss = messages == 0 ? "" : " with " + messages + (messages == 1 ? " message" : " messages");
         plan.call(turn, verb + " " + object + loss, action, object.parameters(List.of()));
     }

@@ -5,23 +5,18 @@ import io.quorummq.core.tenant.Quota;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.tenant.TenantParams;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a tenant in a definitions file and plans the changes that create it or set its limits. */
 record TenantImportPlanner(DefinitionsImport plan) {
 
-    /** The attributes of a new tenant. */
-    static final Map<String, Object> DEFAULTS = defaults();
-
-    private static Map<String, Object> defaults() {
-        var members = new HashMap<String, Object>(Map.of("spread", false));
-        Stream.of(Quota.values()).forEach(quota -> members.put(quota.parameter(), Definition.NONE));
-        return Map.copyOf(members);
-    }
+    /** The limits of a new tenant. */
+    static final Map<String, Object> NO_LIMITS =
+            Stream.of(Quota.values()).collect(Collectors.toUnmodifiableMap(Quota::parameter, quota -> Definition.NONE));
 
     /**
      * Plans the changes for the tenant itself.
@@ -36,10 +31,10 @@ record TenantImportPlanner(DefinitionsImport plan) {
         if (present == null) {
             plan.call(ImportPhase.TENANTS, "create " + tenant, "CreateTenant", named);
         }
-        var changed = tenant.differences(
-                present == null
-                        ? Definition.of(DefinitionSection.TENANTS, named).withDefaults(DEFAULTS)
-                        : present);
+        var before = present == null
+                ? Definition.of(DefinitionSection.TENANTS, named).withDefaults(NO_LIMITS)
+                : present;
+        var changed = tenant.differences(before.withDefaults(Map.of("spread", false)));
         if (!changed.isEmpty()) {
             plan.call(
                     ImportPhase.TENANTS,

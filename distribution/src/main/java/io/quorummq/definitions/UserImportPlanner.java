@@ -13,7 +13,7 @@ import java.util.Set;
  * Validates the users of a tenant in a definitions file and plans the changes that create, update or delete them. An update
  * never invalidates a key that is currently valid.
  */
-record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant) {
+record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, String caller) {
 
     private static final List<String> UNLIMITED = List.of(Credential.ADMINISTRATOR);
 
@@ -51,6 +51,12 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant) {
         }
         var roles = rolesOf(User.of(wanted));
         if (user.has("roles") && !rolesOf(found).equals(roles) && storesRoles(wanted)) {
+            if (user.name().equals(caller)
+                    && !wanted.isUnlimited()
+                    && users.registry().isRemote()) {
+                throw new IllegalArgumentException(
+                        "these roles would lock you out; import them with another administrator's credential");
+            }
             set(user, "roles=" + roles, new CredentialChange(roles, false, null));
         }
     }
@@ -71,9 +77,9 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant) {
                 storesRoles(wanted) ? wanted.roles() : null,
                 wanted.tenant(),
                 wanted.target());
-        var generated = users.registry().disclosesKeys()
-                ? " with a new key: see 'quorummq credential list --keys'"
-                : " with a key that is not shown: get another one with 'quorummq credential set --new-key'";
+        var generated = users.registry().isRemote()
+                ? " with a key that is not shown: get another one with 'quorummq credential set --new-key'"
+                : " with a new key: see 'quorummq credential list --keys'";
         plan.add(
                 ImportPhase.NEW_USERS,
                 "create " + user
@@ -88,7 +94,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant) {
     }
 
     /** Plans to delete the users that the file's list lacks, except the one who makes the import. */
-    void planDeletions(String caller) {
+    void planDeletions() {
         if (!plan.wanted().has(DefinitionSection.USERS)) {
             return;
         }

@@ -16,9 +16,9 @@ public interface UserRegistry {
         return user.keys().contains(key);
     }
 
-    /** Returns whether {@link #list} includes the keys. */
-    default boolean disclosesKeys() {
-        return true;
+    /** Returns whether this depends on the caller's login. {@link #list} then has no keys. */
+    default boolean isRemote() {
+        return false;
     }
 
     /** Returns whether there are {@code <security-settings>}, without which roles have no effect. */

@@ -2,13 +2,18 @@
 package io.quorummq.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.credential.Credential;
+import io.quorummq.definitions.DefinitionsExporter;
 import io.quorummq.queues.TestNode;
+import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -169,12 +174,55 @@ final class RemoteAdministrationTest {
         assertThat(shell.out("credential list")).contains("next").doesNotContain("extra");
     }
 
+    @Test
+    void deletingImportKeepsWhatTheConfigurationOrTheBrokerOwns(@TempDir Path directory) throws IOException {
+        try (var other = new TestNode(directory, xml -> xml)) {
+            var own = new CliRunner(other);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> own.run("tenant create kept").exitCode() == 0);
+            List.of("target", "grave", "unused").forEach(queue -> own.out("queue create " + queue));
+            var settings = Files.writeString(
+                    directory.resolve("live.xml"),
+                    own.out("config show").replace("<address-settings>", """
+<diverts><divert name="d"><address>in</address><forwarding-address>target</forwarding-address></divert></diverts>
+<address-settings><address-setting match="in"><dead-letter-address>grave</dead-letter-address></address-setting>""").replace("<addresses>", """
+<addresses><address name="in"><anycast><queue name="in"/></anycast></address>
+<address name="prices"><multicast/></address>
+<address name="kept.jobs"><anycast><queue name="kept.jobs"/></anycast></address>"""));
+            own.out("config apply", settings.toString());
+            try (var jms = own.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
+                jms.createSharedDurableConsumer(jms.createTopic("prices"), "reader")
+                        .close();
+                jms.createConsumer(jms.createTopic("news.#"));
+
+                assertThat(own.withInput("{\"format\": 1, \"queues\": [], \"topics\": []}")
+                                .out("definitions import - --delete --yes")
+                                .lines())
+                        .containsExactly("delete queue reader", "delete queue unused", "changes made: 2");
+            }
+            assertThat(own.withInput("{\"format\": 1, \"tenants\": []}")
+                            .runExpecting(2, "definitions import - --delete --yes")
+                            .err())
+                    .contains("tenant kept: queue jobs: the tenant cannot be deleted");
+        }
+    }
+
+    @Test
+    void userWhoSeesOneTenantCannotExportAll() {
+        shell.out("credential add AKIDshop --secret-key=key --role shop");
+        try (var client = node.cmq(new Credential("AKIDshop", "key"))) {
+            assertThatThrownBy(() -> DefinitionsExporter.ofAllTenants(client, null, false))
+                    .hasMessageContaining("operator");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'tenants':[{'tenantName':'Big'}]                                  | line 1: tenant Big
             'tenants':[{'tenantName':'x','maxQps':0}]                         | maxQps=0
             'tenants':[{'tenantName':'x','maxQps':1,'maxRequestsPerSecond':2}] | given twice
             'tenants':[{'tenantName':'x','tenants':[]}]                       | no member 'tenants'
+            'tenants':[{'tenantName':'x'},{'tenantName':'default','users':[{'secretId':'AKIDqueues','roles':[]}]}] | lock you out
             'tenants':[{'tenantName':'x'},{'tenantName':'x'}]                 | already defined
             'tenants':[{'tenantName':'x'}],'queues':[]                        | no other lists
             'tenants':[{'tenantName':'x','users':[{'secretId':'AKIDqueues'}]}] | the tenant default has a user

@@ -193,6 +193,7 @@ final class RestApiTest {
                 .body());
         assertThat(diff.get("changes").toString()).contains("other");
         var change = JsonValues.bytes(Map.of("xml", xml, "expectedRevision", diff.get("revision")));
+        assertThat(problem("POST /config/diff", "{'xml': 'text'}")).contains("invalid-request");
         checked("PUT /config", change);
         assertThat(send("PUT /config", change).statusCode())
                 .as("the revision has changed")

@@ -68,6 +68,10 @@ public interface Administration {
             this.type = type;
         }
 
+        public static Failure invalid(String reason) {
+            return new Failure(ProblemType.INVALID_REQUEST, reason);
+        }
+
         public static Failure rejected(String reason) {
             return new Failure(ProblemType.CONFLICT, reason);
         }

@@ -5,6 +5,7 @@ import io.quorummq.core.message.MessageId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A read-only view of the broker's current queues, topics and clients, restricted to what one caller may see. Each
@@ -39,6 +40,9 @@ public interface Inventory {
 
     /** Returns the configuration of an address, which need not exist. Fails with 4000/10461 if it is not visible. */
     AddressConfiguration configuration(String address);
+
+    /** Returns the queues and addresses that the configuration declares or sends messages to, including missing ones. */
+    Set<String> configuredNames();
 
     /**
      * The definition and statistics of a queue. Its {@code id} is empty unless the queue is visible to CMQ actions.

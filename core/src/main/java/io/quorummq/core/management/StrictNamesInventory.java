@@ -3,6 +3,7 @@ package io.quorummq.core.management;
 
 import io.quorummq.core.message.NameRules;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The inventory under {@code strict-names}. Queues and topics with extended names have no ID in it, which tells the
@@ -71,5 +72,10 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
     @Override
     public List<ConsumerSummary> consumers(String queue) {
         return all.consumers(queue);
+    }
+
+    @Override
+    public Set<String> configuredNames() {
+        return all.configuredNames();
     }
 }

@@ -7,6 +7,8 @@ import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.Inventory.TopicSummary;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A tenant's view of the inventory, which uses the tenant's own names instead of addresses. */
@@ -78,5 +80,13 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
     @Override
     public List<ConsumerSummary> consumers(String queue) {
         return byAddress.consumers(tenant.addressOf(queue));
+    }
+
+    @Override
+    public Set<String> configuredNames() {
+        return byAddress.configuredNames().stream()
+                .filter(name -> tenant.isDefault() || TenantName.namedBy(name).equals(tenant))
+                .map(tenant::nameOf)
+                .collect(Collectors.toSet());
     }
 }

@@ -170,6 +170,11 @@ public final class CmqQueueService {
         return tenant;
     }
 
+    /** Returns whether {@link #tenantStatistics} covers all tenants. */
+    public boolean seesAllTenants() {
+        return broker().tenants().filter(this::isOperator).isPresent();
+    }
+
     /** Returns the statistics of all tenants for an operator, and otherwise those of the caller's own tenant. */
     public CompletionStage<List<Tenants.TenantStatistics>> tenantStatistics() {
         return broker().tenants()

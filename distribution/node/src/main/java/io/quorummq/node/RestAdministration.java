@@ -125,7 +125,10 @@ record RestAdministration(
     private static RuntimeException translate(Throwable failure, boolean isReadOnly) {
         if (failure instanceof PeerRejectedException) {
             var reason = String.valueOf(failure.getMessage());
-            return reason.contains(Shard.NO_LEADER) ? Failure.unavailable(reason) : Failure.rejected(reason);
+            if (reason.contains(Shard.NO_LEADER)) {
+                return Failure.unavailable(reason);
+            }
+            return isReadOnly ? Failure.invalid(reason) : Failure.rejected(reason);
         }
         var isUnanswered = failure instanceof IOException || failure instanceof TimeoutException;
         if (failure instanceof NotSentException || (isUnanswered && isReadOnly)) {

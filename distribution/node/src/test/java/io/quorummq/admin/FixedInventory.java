@@ -13,6 +13,7 @@ import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueStatistics;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** An inventory that contains only the given queues, with its clock fixed at one minute after the epoch. */
 record FixedInventory(List<QueueSummary> queues) implements Inventory {
@@ -61,5 +62,10 @@ record FixedInventory(List<QueueSummary> queues) implements Inventory {
     @Override
     public List<ConsumerSummary> consumers(String queue) {
         return List.of();
+    }
+
+    @Override
+    public Set<String> configuredNames() {
+        return Set.of();
     }
 }

@@ -26,7 +26,7 @@ record RemoteUsers(RestClient rest) implements UserRegistry {
 
     /** Fails if a command that needs the stored keys cannot get them. */
     static void requireKeys(UserRegistry users, String option) {
-        if (!users.disclosesKeys()) {
+        if (users.isRemote()) {
             throw new ConfigurationException(option + " requires a node's instance directory, because the REST API"
                     + " does not disclose keys: specify --home instead of --endpoint");
         }
@@ -63,8 +63,8 @@ record RemoteUsers(RestClient rest) implements UserRegistry {
     }
 
     @Override
-    public boolean disclosesKeys() {
-        return false;
+    public boolean isRemote() {
+        return true;
     }
 
     @Override

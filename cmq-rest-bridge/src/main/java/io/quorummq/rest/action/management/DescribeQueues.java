@@ -16,6 +16,7 @@ import io.quorummq.rest.action.Route;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -50,11 +51,18 @@ public final class DescribeQueues implements Action {
             page = listing.pageOf(matches.get());
         }
         var shard = queues.visibleShard();
+        var configured = ListRequest.configuredNames(params, inventory);
         return listing.response("queueList", page, queue -> {
                     var members = members(queue);
+                    configured.ifPresent(names -> members.flag("configured", isAmong(names, queue.definition())));
                     return shard.isPresent() ? members.put("shard", shard.get()) : members;
                 })
                 .completedReply();
+    }
+
+    /** A subscription is not configured merely because its topic is. */
+    private static boolean isAmong(Set<String> names, QueueDefinition queue) {
+        return names.contains(queue.name()) || (!isOfTopic(queue, queue.address()) && names.contains(queue.address()));
     }
 
     /** The name and the address of a queue, because a name of a tenant can stand for queues on two addresses. */

@@ -21,6 +21,7 @@ public final class DescribeTenants implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var list = ListRequest.of(params, queues.inventory());
         var withShard = queues.seesShards();
+        var seesAll = queues.seesAllTenants();
         var after = Pagination.after(params).orElse("");
         CompletionStage<PartialStatistics> statistics = params.allowsPartial()
                 ? queues.partialTenantStatistics()
@@ -28,12 +29,13 @@ public final class DescribeTenants implements Action {
         return statistics.thenApply(found -> {
             var unavailable = found.unavailableShards();
             var page = list.page(
-                    "tenantList",
-                    found.tenants().stream()
-                            .filter(one -> one.tenant().name().value().compareTo(after) > 0)
-                            .toList(),
-                    one -> one.tenant().name().value(),
-                    one -> members(one, withShard, unavailable));
+                            "tenantList",
+                            found.tenants().stream()
+                                    .filter(one -> one.tenant().name().value().compareTo(after) > 0)
+                                    .toList(),
+                            one -> one.tenant().name().value(),
+                            one -> members(one, withShard, unavailable))
+                    .flag("allTenants", seesAll);
             return (unavailable.isEmpty() ? page : page.put(ReplyMerger.UNAVAILABLE_SHARDS, unavailable)).reply();
         });
     }

@@ -17,8 +17,13 @@ public final class DescribeTopics implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var inventory = queues.inventory();
+        var configured = ListRequest.configuredNames(params, inventory);
         return ListRequest.of(params, inventory)
-                .page("topicList", inventory.topics(), TopicSummary::name, DescribeTopics::members)
+                .page("topicList", inventory.topics(), TopicSummary::name, topic -> {
+                    var members = members(topic);
+                    configured.ifPresent(names -> members.flag("configured", names.contains(topic.name())));
+                    return members;
+                })
                 .completedReply();
     }
 

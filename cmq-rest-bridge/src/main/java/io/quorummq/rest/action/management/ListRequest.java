@@ -10,6 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -26,6 +28,13 @@ record ListRequest(String searchWord, Page.Window window, long now) {
                 params.text("searchWord").orElse("").toLowerCase(Locale.ROOT),
                 params.window().orElseGet(() -> requested(params)),
                 inventory.now());
+    }
+
+    /** Returns the names that the configuration uses, if the caller asks which items are among them. */
+    static Optional<Set<String>> configuredNames(RequestParams params, Inventory inventory) {
+        return params.flag("withConfigured").orElse(0) == 1
+                ? Optional.of(inventory.configuredNames())
+                : Optional.empty();
     }
 
     /** Returns the route of a list that covers all shards of the tenant. The order is requested only if it is needed. */

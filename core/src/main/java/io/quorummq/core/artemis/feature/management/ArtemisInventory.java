@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -174,5 +175,10 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
 
     private AcknowledgementMonitor monitor() {
         return context.part(AcknowledgementMonitor.class);
+    }
+
+    @Override
+    public Set<String> configuredNames() {
+        return ConfiguredNames.of(server);
     }
 }

@@ -17,7 +17,7 @@ public final class Definitions {
     private final Map<DefinitionSection, Map<String, Definition>> sections = new EnumMap<>(DefinitionSection.class);
 
     private final Map<String, Definitions> tenants = new LinkedHashMap<>();
-    private final Map<Definition, Usage> usages = new IdentityHashMap<>();
+    private final IdentityHashMap<Definition, Usage> usages = new IdentityHashMap<>();
 
     Definitions() {}
 

@@ -150,6 +150,28 @@ final class ShardedOperationsIT {
     }
 
     @Test
+    void followerOfShardZeroManagesTheTenantsOfAllShards(@TempDir Path directory) throws IOException {
+        var url = "--endpoint=http://127.0.0.1:" + cluster.port("n2", Port.CMQ);
+        var file = Files.writeString(directory.resolve("tenants.json"), """
+{"format": 1, "tenants": [
+  {"tenantName": "acme", "queues": [{"queueName": "orders"}, {"queueName": "made"}],
+   "users": [{"secretId": "acme"}, {"secretId": "made"}]},
+  {"tenantName": "globex"}]}""");
+
+        cluster.command("definitions", "import", file.toString(), url);
+        assertThat(cluster.command("definitions", "export", "--all-tenants", url))
+                .contains("\"queueName\": \"made\"", "\"secretId\": \"made\"", "globex");
+        assertThat(cluster.command("cluster", "status", url)).contains("shard 2: leader");
+
+        Files.writeString(file, Files.readString(file).replaceAll(", \\{\"\\w+\": \"made\"}", ""));
+        assertThat(cluster.command("definitions", "import", file.toString(), "--delete", "--dry-run", url))
+                .contains("tenant acme: delete queue made", "tenant acme: delete user made")
+                .doesNotContain("orders", "globex");
+        cluster.command("credential", "remove", "made", url);
+        cluster.command("queue", "delete", "made", "--tenant=acme", url);
+    }
+
+    @Test
     void definitionsAreCopiedBetweenShardsAndMessagesAreMovedWithinOne(@TempDir Path directory) {
         var file = directory.resolve("definitions.json").toString();
         cluster.command("queue", "create", "inbox", "--tenant=acme");

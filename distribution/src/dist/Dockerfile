@@ -1,5 +1,5 @@
 # Build from the unpacked tarball: docker build -t quorummq .
-# The base image must provide Java 17 or newer, bash and useradd.
+# The base image must provide Java 17 or newer, bash and useradd, and openssl for the Helm chart's client TLS.
 ARG BASE=eclipse-temurin:17-jre
 FROM ${BASE}
 

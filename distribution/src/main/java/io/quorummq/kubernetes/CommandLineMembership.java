@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /** Runs the {@code cluster} commands that an operator would run, so that the same checks apply. */
 record CommandLineMembership(String launcher) implements Membership {
@@ -36,8 +37,14 @@ record CommandLineMembership(String launcher) implements Membership {
     }
 
     @Override
-    public void assignZone(String node, String zone) throws IOException, InterruptedException {
-        cluster("zone", node, zone);
+    public void assignZones(Map<String, String> zones) throws IOException, InterruptedException {
+        for (var node : new ObjectMapper().readTree(cluster("plan", "--json")).path("nodes")) {
+            var id = node.path("node").asText();
+            var zone = zones.get(id);
+            if (zone != null && !zone.equals(node.path("zone").textValue())) {
+                cluster("zone", id, zone);
+            }
+        }
     }
 
     private String cluster(String... arguments) throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.quorummq.kubernetes;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /** The nodes as the running cluster sees them. A method throws {@link IOException} if the cluster rejects the request. */
 interface Membership {
@@ -17,5 +18,6 @@ interface Membership {
 
     void remove(String node) throws IOException, InterruptedException;
 
-    void assignZone(String node, String zone) throws IOException, InterruptedException;
+    /** Assigns the given nodes to their zones, by node id. */
+    void assignZones(Map<String, String> zones) throws IOException, InterruptedException;
 }

@@ -4,6 +4,7 @@ package io.quorummq.kubernetes;
 import io.quorummq.kubernetes.Workload.Phase;
 import io.quorummq.kubernetes.Workload.Pod;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -150,11 +151,12 @@ final class Rollout {
     }
 
     private void assignZones(List<Pod> pods) throws IOException, InterruptedException {
+        var zones = new HashMap<String, String>();
         for (var pod : pods) {
-            var zone = workload.zone(pod);
-            if (zone.isPresent()) {
-                membership.assignZone(pod.name(), zone.get());
-            }
+            workload.zone(pod).ifPresent(zone -> zones.put(pod.name(), zone));
+        }
+        if (!zones.isEmpty()) {
+            membership.assignZones(zones);
         }
     }
 }

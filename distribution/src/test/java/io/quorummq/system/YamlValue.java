@@ -37,6 +37,10 @@ record YamlValue(Object value) {
                 : List.of();
     }
 
+    Map<?, ?> map(String path) {
+        return at(path).value instanceof Map<?, ?> map ? map : Map.of();
+    }
+
     /** Returns the list item that has the given {@code name}. */
     Optional<YamlValue> named(String path, String name) {
         return list(path).stream()

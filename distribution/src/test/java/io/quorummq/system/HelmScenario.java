@@ -134,6 +134,8 @@ final class HelmScenario {
 
     /** Kubernetes' own rolling update would begin by stopping the last pod. */
     private void upgradeWaitsForAPodThatHasLostItsVolume() throws Exception {
+        // The pod must find a leader that is not one of the first three nodes.
+        until(exec("quorummq-0", "quorummq cluster transfer quorummq-3"));
         kubernetes.run("kubectl delete --wait=false pvc/data-quorummq-0 pod/quorummq-0");
         until("grep 'has not admitted node quorummq-0' /run/pods/quorummq-0/*log*");
         machine.write("tls.crt", secret("quorummq-client-tls", "tls.crt"));

@@ -7,7 +7,8 @@ COPY lib/*.jar /opt/quorummq/lib/
 COPY lib/tools/*.jar /opt/quorummq/lib/tools/
 COPY etc/* /opt/quorummq/etc/
 COPY bin/quorummq container/* /opt/quorummq/bin/
-COPY LICENSE /opt/quorummq/
+COPY LICENSE NOTICE /opt/quorummq/
+COPY licenses/. /opt/quorummq/licenses/
 RUN groupadd --gid 10001 quorummq \
     && useradd --uid 10001 --gid 10001 --home-dir /var/lib/quorummq --shell /usr/sbin/nologin quorummq \
     && install -d -o quorummq -g quorummq -m 770 /var/lib/quorummq \

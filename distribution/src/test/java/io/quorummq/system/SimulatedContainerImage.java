@@ -18,7 +18,7 @@ record SimulatedContainerImage(Map<String, String> settings) {
             var instruction = line.split(" ", 2);
             switch (instruction[0]) {
                 case "COPY" ->
-                    machine.run("mkdir -p" + line.substring(line.lastIndexOf(' ')) + "; cp -p " + instruction[1]);
+                    machine.run("mkdir -p" + line.substring(line.lastIndexOf(' ')) + "; cp -pR " + instruction[1]);
                 case "RUN" -> machine.run("cd /; " + instruction[1]);
                 default ->
                     assertThat(settings.put(instruction[0], instruction[1]))

@@ -60,6 +60,8 @@ logins:
 
 # Each has a className, and optionally properties and a volume with its jars.
 plugins: []
+# A volume with the jars of login modules, transformers and Artemis plugins.
+lib: {}
 
 backup:
   enabled: false

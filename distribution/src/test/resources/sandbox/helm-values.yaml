@@ -12,6 +12,8 @@ plugins:
     properties: {forbidden: contraband}
     volume:
       configMap: {name: gatekeeper}
+lib:
+  configMap: {name: library}
 backup: {enabled: true}
 monitoring:
   dashboard: {enabled: true}

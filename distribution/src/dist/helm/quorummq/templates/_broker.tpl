@@ -10,7 +10,10 @@ added if it is missing, and stores the result in xml.
 {{- end -}}
 {{- $old := regexFind (print "(?s)" (regexQuoteMeta $start) ".*?</broker-plugin>") $xml -}}
 {{- $new := $old -}}
-{{- range $key, $value := .properties -}}
+{{- $properties := .properties | default dict -}}
+{{- /* The first matching key counts, and # and * sort before the names that they match. */ -}}
+{{- range $key := keys $properties | sortAlpha | reverse -}}
+{{- $value := get $properties $key -}}
 {{- $text := ternary $value (toJson $value) (kindIs "string" $value) -}}
 {{- $new = regexReplaceAllLiteral (printf "\\s*<property key=\"%s\"[^>]*/>" (regexQuoteMeta $key)) $new "" -}}
 {{- $new = replace "</broker-plugin>" (printf "  <property key=\"%s\" value=\"%s\"/>\n      </broker-plugin>" (html $key) (html $text)) $new -}}

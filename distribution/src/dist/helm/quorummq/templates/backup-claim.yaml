@@ -6,7 +6,7 @@
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  {{- include "quorummq.metadata" (list $ "-backup") | nindent 2 }}
+  {{- include "quorummq.metadata" (list $ "-backup" (dict "app.kubernetes.io/component" "backup")) | nindent 2 }}
   annotations: {helm.sh/resource-policy: keep}
 spec:
   accessModes: [ReadWriteMany]

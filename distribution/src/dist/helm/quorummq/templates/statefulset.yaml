@@ -99,7 +99,8 @@ spec:
           volumeMounts:
             {{- include "quorummq.volumeMounts" . | nindent 12 }}
             - {name: data, mountPath: /var/lib/quorummq}
-            - {name: etc, mountPath: /etc/quorummq/etc, readOnly: true}
+            - {name: files, mountPath: /etc/quorummq/files, readOnly: true}
+            - {name: etc, mountPath: /etc/quorummq/etc}
             - {name: admin, mountPath: /etc/quorummq/admin, readOnly: true}
             - {name: formed, mountPath: /etc/quorummq/formed, readOnly: true}
             {{- if .Values.tls.clients.enabled }}
@@ -108,6 +109,9 @@ spec:
             {{- if $hasBackups }}
             - {name: backup, mountPath: /var/backups/quorummq}
             {{- end }}
+            {{- if .Values.lib }}
+            - {name: lib, mountPath: /etc/quorummq/jars, readOnly: true}
+            {{- end }}
             {{- range $index, $plugin := .Values.plugins }}
             {{- if .volume }}
             - {name: plugin-{{ $index }}, mountPath: /etc/quorummq/lib/plugin-{{ $index }}, readOnly: true}
@@ -115,7 +119,10 @@ spec:
             {{- end }}
       volumes:
         {{- include "quorummq.volumes" . | nindent 8 }}
+        # Keeps the files with which the pod was created, because an upgrade changes the Secret in place.
         - name: etc
+          emptyDir: {medium: Memory}
+        - name: files
           projected:
             sources:
               - secret: {name: {{ $name }}-files}
@@ -133,6 +140,10 @@ spec:
         {{- if $hasBackups }}
         - name: backup
           persistentVolumeClaim: {claimName: {{ .Values.backup.existingClaim | default (print $name "-backup") | quote }}}
+        {{- end }}
+        {{- with .Values.lib }}
+        - name: lib
+          {{- toYaml . | nindent 10 }}
         {{- end }}
         {{- range $index, $plugin := .Values.plugins }}
         {{- with .volume }}

@@ -3,22 +3,27 @@ package io.quorummq.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorummq.control.protocol.ClusterStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Runs the {@code cluster} commands that an operator would run, so that the same checks apply. */
 record CommandLineMembership(String launcher) implements Membership {
     @Override
     public List<String> nodes() throws IOException, InterruptedException {
-        // Every node has a replica of shard 0.
+        return replicas().map(replica -> replica.path("id").asText()).toList();
+    }
+
+    /** Every node has a replica of shard 0. */
+    private Stream<JsonNode> replicas() throws IOException, InterruptedException {
         return new ObjectMapper()
                 .readTree(cluster("status", "--json"))
                 .at("/shards/0/replicas")
-                .valueStream()
-                .map(replica -> replica.path("id").asText())
-                .toList();
+                .valueStream();
     }
 
     @Override
@@ -28,7 +33,12 @@ record CommandLineMembership(String launcher) implements Membership {
 
     @Override
     public void drain(String node) throws IOException, InterruptedException {
-        cluster("drain", node);
+        // A node that has not joined has nothing to move, and the command rejects it.
+        if (replicas()
+                .noneMatch(replica -> replica.path("id").asText().equals(node)
+                        && replica.path("role").asText().equals(ClusterStatus.ReplicaStatus.JOINING))) {
+            cluster("drain", node);
+        }
     }
 
     @Override

@@ -14,8 +14,12 @@ import java.util.Objects;
 public final class RolloutJob {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
+    /** Helm does not delete the Job of a failed upgrade. A new Job waits as long for its StatefulSet to be updated. */
+    private static final int SUPERSEDED_STEPS_MAX = 60;
+
     private final PrintWriter out = new PrintWriter(System.out, true, UTF_8);
     private String lastLine = "";
+    private int supersededSteps;
 
     private RolloutJob() {}
 
@@ -45,7 +49,13 @@ public final class RolloutJob {
 
     private boolean step(Rollout rollout) throws InterruptedException {
         try {
-            return rollout.step();
+            var isComplete = rollout.step();
+            supersededSteps = 0;
+            return isComplete;
+        } catch (Workload.SupersededException e) {
+            var isOver = ++supersededSteps >= SUPERSEDED_STEPS_MAX;
+            log((isOver ? "Ending, because " : "Will retry: ") + e.getMessage());
+            return isOver;
         } catch (IOException e) {
             log("Will retry: " + Objects.toString(e.getMessage(), e.toString()));
             return false;

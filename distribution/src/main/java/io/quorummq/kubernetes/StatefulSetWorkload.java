@@ -35,8 +35,8 @@ final class StatefulSetWorkload implements Workload {
         var set = api.get(statefulSet);
         var rollout = set.at("/metadata/annotations/quorummq.io~1rollout").asText();
         if (!rollout.equals(names.rollout())) {
-            throw new IOException("the StatefulSet " + names.statefulSet() + " belongs to the rollout '" + rollout
-                    + "', not to " + names.rollout());
+            throw new SupersededException("the StatefulSet " + names.statefulSet() + " belongs to the rollout '"
+                    + rollout + "', not to " + names.rollout());
         }
         if (set.at("/status/observedGeneration").asLong()
                 < set.at("/metadata/generation").asLong()) {
@@ -121,6 +121,9 @@ final class StatefulSetWorkload implements Workload {
                 metadata:
                   name: %s
                   labels: {app.kubernetes.io/instance: "%s", app.kubernetes.io/part-of: quorummq}
+                  annotations:
+                    argocd.argoproj.io/sync-options: Prune=false
+                    argocd.argoproj.io/compare-options: IgnoreExtraneous
                 data: {"%s": This cluster has been formed.}
                 """.formatted(name, names.release(), names.clusterId());
         // Unlike a POST, this request can be permitted for one name.

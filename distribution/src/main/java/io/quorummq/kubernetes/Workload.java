@@ -35,6 +35,16 @@ interface Workload {
      */
     record State(List<Pod> pods, boolean isShrinking) {}
 
+    /** Thrown while the StatefulSet is missing or belongs to another rollout. */
+    final class SupersededException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        SupersededException(String message) {
+            super(message);
+        }
+    }
+
     /** A pod. The machine is empty until it is scheduled, and the version is its {@code resourceVersion}. */
     record Pod(String name, Phase phase, boolean isOutdated, String machine, String version) {}
 

@@ -27,6 +27,9 @@ final class RolloutTest {
             no pod stops that a shard needs            | rrr   | 3 | 3 | 0 | can-stop | formed
             a pod that is down is replaced first       | drr   | 3 | 3 | 0 |          | delete mq-0
             even if there is no majority               | ddu   | 3 | 3 | 0 | can-stop | delete mq-0
+            a broken update does not spread            | rdD   | 3 | 3 | 0 |          |
+            nor does one that has not been tried       | rdl   | 3 | 3 | 0 |          |
+            an update that runs repairs the next pod   | Udd   | 3 | 3 | 0 | can-stop | delete mq-1
             an unready pod that can stop is replaced   | rur   | 3 | 3 | 0 |          | delete mq-1
             an unready pod that a shard needs stays    | rur   | 3 | 3 | 0 | can-stop |
             unready pods do not stop together          | lur   | 3 | 3 | 0 |          |

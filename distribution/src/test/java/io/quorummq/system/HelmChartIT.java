@@ -94,6 +94,17 @@ final class HelmChartIT {
     }
 
     @Test
+    void specificPluginPropertyPrecedesTheWildcardThatMatchesIt() throws Exception {
+        var objects = render(
+                "plugins[0].className=a.B,plugins[0].properties.acme\\.#=any,plugins[0].properties.acme\\.orders=one");
+        var xml =
+                (String) object(objects, "Secret", "quorummq-files").map("data").get("broker.xml");
+
+        assertThat(new String(Base64.getDecoder().decode(xml), UTF_8))
+                .containsSubsequence("\"acme.orders\"", "\"acme.#\"");
+    }
+
+    @Test
     void monitoringObjectsHaveTheRulesAndSelectTheAdminPort() throws Exception {
         var objects = render("monitoring.serviceMonitor.enabled=true,monitoring.prometheusRule.enabled=true,"
                 + "monitoring.dashboard.enabled=true");

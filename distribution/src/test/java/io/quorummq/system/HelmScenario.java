@@ -91,6 +91,7 @@ final class HelmScenario {
                 kubectl create secret generic logins --from-file logins
                 javac -proc:none -cp 'lib/*' Gatekeeper.java; jar cf gatekeeper.jar Gatekeeper.class
                 kubectl create configmap gatekeeper --from-file gatekeeper.jar
+                jar cf library.jar helm-values.yaml; kubectl create configmap library --from-file library.jar
                 """);
 
         helm("install quorummq helm/quorummq --values helm-values.yaml");
@@ -102,6 +103,7 @@ final class HelmScenario {
         assertThat(machine.attempt(rest("/queues/orders/messages -d x -H 'QMQ-Properties: {\"contraband\": 1}'"))
                         .out())
                 .contains("no contraband");
+        machine.run("grep -a lib/library.jar /proc/$(cat /run/pods/quorummq-0/pid)/cmdline >/dev/null");
         sendsWithJms();
         assertThat(machine.attempt("curl -m 5 http://quorummq.shop:8080").exitCode())
                 .as("curl's exit code for a refused connection")
@@ -170,11 +172,14 @@ final class HelmScenario {
     }
 
     private void badUpgradeStopsAtTheFirstPodAndRollsBack() throws Exception {
-        kubernetes.run("helm " + UPGRADE + "settings.CmqBridge.no-such-key=1");
+        kubernetes.run("helm " + UPGRADE + "settings.CmqBridge.no-such-key=1,files.added=text");
         until("grep no-such-key /run/pods/quorummq-2/*log*");
         awaitConfirmations();
-
+        // A container that crashes now must start with its old configuration, or the majority is gone.
+        machine.run("kill -9 $(cat /run/pods/quorummq-1/pid)");
+        awaitConfirmations();
         helm("rollback quorummq");
+        machine.run(exec("quorummq-2", "test ! -e /var/lib/quorummq/node/etc/added"));
 
         assertThat(kubelet.takeStops()).isNotEmpty().containsOnly(new Stop("quorummq-2", List.of()));
         awaitConfirmations();
@@ -199,6 +204,8 @@ final class HelmScenario {
         assertThat(kubernetes.run("kubectl get secrets,configmaps,pvc -l app.kubernetes.io/instance=quorummq -o name"))
                 .contains("quorummq-id", "quorummq-admin", "quorummq-node-tls", "quorummq-formed", "data-quorummq-0");
 
+        kubernetes.run("kubectl delete pvc,secret,configmap -l app.kubernetes.io/part-of=quorummq,"
+                + "app.kubernetes.io/instance=quorummq,app.kubernetes.io/component!=backup");
         helm("install new helm/quorummq --values helm-values.yaml"
                 + " --set backup.existingClaim=quorummq-backup,backup.restoreFrom=last");
 

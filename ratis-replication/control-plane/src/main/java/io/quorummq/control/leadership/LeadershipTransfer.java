@@ -57,10 +57,15 @@ final class LeadershipTransfer {
                 .thenCompose(state -> state.contains(ReplicaStatus.CANNOT_SERVE)
                         ? CompletableFuture.failedFuture(new PeerRejectedException(successor.label() + " " + state))
                         : handOver.apply(successor))
-                .thenCompose(elected -> awaitServing(successor, QUESTIONS_MAX));
+                .thenCompose(elected -> awaitServing(successor, QUESTIONS_MAX, false));
     }
 
-    private CompletableFuture<LeadershipTransferResponse> awaitServing(Member successor, int questions) {
+    /**
+     * A node reads its role before its state. If it steps down in between, it appears to be serving, so only two such
+     * responses in a row count.
+     */
+    private CompletableFuture<LeadershipTransferResponse> awaitServing(
+            Member successor, int questions, boolean seemedServing) {
         return queryStatus(successor)
                 .thenApply(shard -> Optional.of(shard))
                 .exceptionally(silent -> Optional.empty())
@@ -75,12 +80,12 @@ final class LeadershipTransfer {
                                         : answer.get().leader()));
                     }
                     if (leads.isPresent() && !state(leads.get(), successor).contains(ReplicaStatus.OPENING)) {
-                        return result("");
+                        return seemedServing ? result("") : awaitServing(successor, questions, true);
                     }
                     return questions == 1
                             ? result(successor.label()
                                     + " was elected but is not serving yet: see 'quorummq cluster status'")
-                            : later.get().thenCompose(paused -> awaitServing(successor, questions - 1));
+                            : later.get().thenCompose(paused -> awaitServing(successor, questions - 1, false));
                 });
     }
 

@@ -29,9 +29,6 @@ record AdminAccess(Administration cluster, Credential caller, boolean allowsConf
         if (failure instanceof Problem problem) {
             return problem;
         }
-        if (failure instanceof Administration.Failure unconfirmed) {
-            return unconfirmed.toProblem();
-        }
         if (failure instanceof CredentialException) {
             return ProblemType.INVALID_REQUEST.because(String.valueOf(failure.getMessage()));
         }

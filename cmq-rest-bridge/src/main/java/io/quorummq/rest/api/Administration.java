@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of the REST API that the cluster performs instead of a broker. No method blocks, and a stage fails with a
- * {@link Failure}. The parameter {@code by} names the caller in the audit log.
+ * The operations of the REST API that the cluster performs instead of a broker. No method blocks, and a stage fails with an
+ * error of {@link Failure}. The parameter {@code by} names the caller in the audit log.
  */
 public interface Administration {
 
@@ -56,39 +56,27 @@ public interface Administration {
             @Nullable String near,
             boolean isConfirmed) {}
 
-    /** Says why the cluster has not confirmed an operation. */
-    final class Failure extends RuntimeException {
+    /** Creates the errors that say why the cluster has not confirmed an operation. */
+    final class Failure {
 
-        private static final long serialVersionUID = 1;
+        private Failure() {}
 
-        private final ProblemType type;
-
-        private Failure(ProblemType type, String reason) {
-            super(reason, null, false, false);
-            this.type = type;
+        public static RuntimeException invalid(String reason) {
+            return ProblemType.INVALID_REQUEST.because(reason);
         }
 
-        public static Failure invalid(String reason) {
-            return new Failure(ProblemType.INVALID_REQUEST, reason);
-        }
-
-        public static Failure rejected(String reason) {
-            return new Failure(ProblemType.CONFLICT, reason);
+        public static RuntimeException rejected(String reason) {
+            return ProblemType.CONFLICT.because(reason);
         }
 
         /** The operation had no effect, and may succeed later. */
-        public static Failure unavailable(String reason) {
-            return new Failure(ProblemType.UNAVAILABLE, reason);
+        public static RuntimeException unavailable(String reason) {
+            return ProblemType.UNAVAILABLE.because(reason);
         }
 
-        public static Failure outcomeUnknown() {
-            return new Failure(
-                    ProblemType.OUTCOME_UNKNOWN,
+        public static RuntimeException outcomeUnknown() {
+            return ProblemType.OUTCOME_UNKNOWN.because(
                     "The leader did not respond. The request may or may not have taken effect.");
-        }
-
-        Problem toProblem() {
-            return type.because(String.valueOf(getMessage()));
         }
     }
 }

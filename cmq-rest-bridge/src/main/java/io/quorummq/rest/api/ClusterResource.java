@@ -43,7 +43,7 @@ public final class ClusterResource {
     @GET
     @Path("cluster")
     public CompletionStage<Response> getCluster(ContainerRequestContext context) {
-        return RestCall.ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE)
+        return RestCall.ofCluster(context)
                 .administer(access ->
                         access.cluster().status().thenApply(status -> RestCall.json(HttpStatus.OK_200, status)));
     }
@@ -83,7 +83,7 @@ public final class ClusterResource {
     @GET
     @Path("config/history")
     public CompletionStage<Response> getConfigHistory(ContainerRequestContext context) {
-        return RestCall.ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE)
+        return RestCall.ofCluster(context)
                 .administer(access -> select(HISTORY, access.configuration().history()));
     }
 

@@ -90,7 +90,12 @@ final class RestCall {
         return ofCluster(context, COMMON_QUERY, members, resource);
     }
 
-    /** Starts a call that does not act on behalf of a tenant, and so lacks the query parameter for that. */
+    /** Works like {@link #of} for a call that does not act on behalf of a tenant. */
+    static RestCall ofCluster(ContainerRequestContext context) {
+        return ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE);
+    }
+
+    /** Starts a call that takes exactly these query parameters, without the one that selects a tenant. */
     static RestCall ofCluster(ContainerRequestContext context, Schema query, Schema members, Schema resource) {
         var call = start(context, query, members);
         RawMessage.rejectUnknownHeaders(call.request.getHeaders(), List.of());

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,18 +30,19 @@ record Schema(List<Field> fields) {
      * becomes null.
      */
     Map<String, @Nullable Object> writablePart(Map<String, Object> body, Schema resource) {
-        var members = new LinkedHashMap<String, @Nullable Object>(body);
         var isWhole = !resource.fields.isEmpty()
                 && resource.fields.stream()
                         .filter(field -> field.presence() == Field.Presence.REQUIRED)
                         .allMatch(field -> body.containsKey(field.name()));
-        if (isWhole) {
-            for (var field : resource.fields) {
-                if (!has(field.name())) {
-                    members.remove(field.name());
-                } else if (field.presence() == Field.Presence.REMOVABLE) {
-                    members.putIfAbsent(field.name(), null);
-                }
+        if (!isWhole) {
+            return Collections.unmodifiableMap(body);
+        }
+        var members = new LinkedHashMap<String, @Nullable Object>(body);
+        for (var field : resource.fields) {
+            if (!has(field.name())) {
+                members.remove(field.name());
+            } else if (field.presence() == Field.Presence.REMOVABLE) {
+                members.putIfAbsent(field.name(), null);
             }
         }
         return members;

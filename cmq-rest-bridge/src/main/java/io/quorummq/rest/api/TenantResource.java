@@ -66,7 +66,7 @@ public final class TenantResource {
     @GET
     @Path(ONE)
     public CompletionStage<Response> getTenant(ContainerRequestContext context) {
-        var call = RestCall.ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE);
+        var call = RestCall.ofCluster(context);
         var name = call.required("tenantName");
         return describe(
                 call.byDefault("searchWord", name),
@@ -86,7 +86,7 @@ public final class TenantResource {
     @DELETE
     @Path(ONE)
     public CompletionStage<Response> deleteTenant(ContainerRequestContext context) {
-        var call = RestCall.ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE);
+        var call = RestCall.ofCluster(context);
         return perform(call, "DeleteTenant", HttpStatus.NO_CONTENT_204);
     }
 

@@ -98,7 +98,7 @@ public final class UserResource {
     @GET
     @Path(ONE)
     public CompletionStage<Response> getUser(ContainerRequestContext context) {
-        var call = RestCall.ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE);
+        var call = RestCall.ofCluster(context);
         return call.administer(
                 access -> existing(call, access).thenApply(user -> RestCall.json(HttpStatus.OK_200, describe(user))));
     }
@@ -123,7 +123,7 @@ public final class UserResource {
     @DELETE
     @Path(ONE)
     public CompletionStage<Response> deleteUser(ContainerRequestContext context) {
-        var call = RestCall.ofCluster(context, Schema.NONE, Schema.NONE, Schema.NONE);
+        var call = RestCall.ofCluster(context);
         return call.administer(access -> existing(call, access)
                 .thenCompose(user -> {
                     requireOtherUser(access, user);

@@ -19,7 +19,7 @@ record DeletionPlanner(ImportPlan plan) {
         var topics = missing(DefinitionSection.TOPICS);
         ImportPlan.BUILT_IN_QUEUES.forEach(queues::remove);
         for (var queue : remaining(DefinitionSection.QUEUES, queues)) {
-            requireKept(queue, queues.get(deadLetterQueueOf(queue)));
+            QueueImportPlanner.deadLetterQueueOf(queue).ifPresent(target -> requireKept(queue, queues.get(target)));
             if (queue.text("kind").equals("subscription")) {
                 requireKept(queue, topics.get(queue.text("address")));
             }
@@ -31,7 +31,7 @@ record DeletionPlanner(ImportPlan plan) {
         }
         subscriptions.values().forEach(one -> remove("delete", one, ImportPhase.DELETED_SUBSCRIPTIONS, "Unsubscribe"));
         for (var queue : queues.values()) {
-            var isSource = !deadLetterQueueOf(queue).isEmpty();
+            var isSource = QueueImportPlanner.deadLetterQueueOf(queue).isPresent();
             remove(
                     "delete",
                     queue,
@@ -80,12 +80,6 @@ record DeletionPlanner(ImportPlan plan) {
         return plan.afterImport(section).stream()
                 .filter(one -> !deleted.containsKey(one.name()))
                 .toList();
-    }
-
-    private static String deadLetterQueueOf(Definition queue) {
-        return queue.members().get(DefinitionSection.POLICY) instanceof Map<?, ?> policy
-                ? String.valueOf(policy.get(QueueImportPlanner.DEAD_LETTER_QUEUE))
-                : "";
     }
 
     private void requireKept(Definition referrer, @Nullable Definition deleted) {

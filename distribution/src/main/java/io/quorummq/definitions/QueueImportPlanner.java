@@ -15,6 +15,7 @@ import io.quorummq.rest.action.queue.AttributeParams;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
 /**
@@ -132,10 +133,18 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
                 .applyTo(QueueAttributes.UNSET, Limits.DEFAULT);
     }
 
+    /** Returns the target of the queue's dead-letter policy. */
+    static Optional<String> deadLetterQueueOf(Definition queue) {
+        return queue.members().get(DefinitionSection.POLICY) instanceof Map<?, ?> policy
+                        && policy.get(DEAD_LETTER_QUEUE) instanceof String target
+                ? Optional.of(target)
+                : Optional.empty();
+    }
+
     private long sources(Definition target) {
         return plan.afterImport(DefinitionSection.QUEUES).stream()
-                .filter(queue -> queue.members().get(DefinitionSection.POLICY) instanceof Map<?, ?> policy
-                        && target.name().equals(policy.get(DEAD_LETTER_QUEUE)))
+                .filter(queue ->
+                        deadLetterQueueOf(queue).filter(target.name()::equals).isPresent())
                 .count();
     }
 

@@ -90,8 +90,7 @@ final class Rollout {
     /** These pods go first, because no other pod may be stopped, and the update may be what repairs them. */
     private boolean replaceBrokenPod(List<Pod> pods) throws IOException, InterruptedException {
         // The cluster counts a terminating pod as up to date until it has stopped. And while a new pod does not run,
-        // the
-        // update may be broken, so a container that merely restarts must keep its old template.
+        // the update may be broken, so a container that merely restarts must keep its old template.
         if (pods.stream()
                 .anyMatch(pod -> pod.phase() == Phase.LEAVING || (pod.phase() == Phase.DOWN && !pod.isOutdated()))) {
             return false;

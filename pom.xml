@@ -72,7 +72,7 @@
     <!-- RerunGuard in test-support, on which every module depends, limits reruns to failures caused by the environment. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
-    <!-- Only one of the modules has a test that is named on the command line. -->
+    <!-- Only one of the modules has a test that is named on the command line. NamedTests checks that one has. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Failsafe does not read skipTests. -->
@@ -80,11 +80,10 @@
     <skipITs>${skipTests}</skipITs>
     <!-- Test processes are short-lived and load thousands of library classes. The nodes that torture starts still verify ours. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xmx${test.heap.max} -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
-    <!-- The tags that select the tests. The profile "faults" runs all tests, and so does naming one. -->
-    <unit.tests.excluded>slow</unit.tests.excluded>
-    <system.tests.included>smoke</system.tests.included>
-    <system.tests.excluded></system.tests.excluded>
-    <system.tests.rotate>false</system.tests.rotate>
+    <!-- The JUnit tag expressions that select the tests. The profiles below set those of the other levels. -->
+    <unit.tests>!slow &amp; !long</unit.tests>
+    <system.tests>smoke</system.tests>
+    <named.tests.phase>none</named.tests.phase>
     <test.heap.max>1g</test.heap.max>
     <!-- The profile "coverage" sets this to its Java agent. -->
     <argLine></argLine>
@@ -460,7 +459,7 @@
           <configuration>
             <!-- The optimizing JIT compiler would cost more time than it saves. Some tests block in the common pool. -->
             <argLine>@{argLine} ${test.jvm.options} --add-opens=java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=64</argLine>
-            <excludedGroups>${unit.tests.excluded}</excludedGroups>
+            <groups>${unit.tests}</groups>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathDependencies>
               <additionalClasspathDependency>
@@ -491,9 +490,6 @@
           <configuration>
             <argLine>@{argLine} ${test.jvm.options}</argLine>
             <forkCount>2</forkCount>
-            <systemPropertyVariables>
-              <quorummq.test.rotation>${system.tests.rotate}</quorummq.test.rotation>
-            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathDependencies>
               <additionalClasspathDependency>
@@ -607,6 +603,28 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <id>named-tests-exist</id>
+            <goals>
+              <goal>java</goal>
+            </goals>
+            <phase>${named.tests.phase}</phase>
+            <configuration>
+              <mainClass>io.quorummq.testing.report.NamedTests</mainClass>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>${named.tests}</argument>
+                <argument>modules: ${session.projects}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
@@ -616,8 +634,8 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>${system.tests.included}</groups>
-              <excludedGroups>${system.tests.excluded}</excludedGroups>
+              <groups>${system.tests}</groups>
+              <excludedGroups>torture</excludedGroups>
             </configuration>
           </execution>
           <execution>
@@ -633,43 +651,15 @@
 
   <profiles>
     <profile>
-      <id>named-unit-test</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <unit.tests.excluded></unit.tests.excluded>
-        <skipITs>true</skipITs>
-      </properties>
-    </profile>
-    <profile>
-      <id>named-system-test</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
-      <properties>
-        <system.tests.included></system.tests.included>
-        <skipTests>true</skipTests>
-        <skipITs>false</skipITs>
-      </properties>
-    </profile>
-    <profile>
-      <!-- What CI runs: also the static checks and the fault tests. -->
+      <!-- The gate: also the compiler's checks, the slow tests and the system tests. -->
       <id>faults</id>
       <modules>
-        <module>distribution/static-checks</module>
         <!-- Only in this profile, because Maven downloads Spring Boot's parent POMs as soon as it reads the module. -->
         <module>distribution/src/test/clients/spring-boot-test</module>
       </modules>
       <properties>
-        <unit.tests.excluded></unit.tests.excluded>
-        <system.tests.included></system.tests.included>
-        <system.tests.excluded>torture</system.tests.excluded>
-        <system.tests.rotate>true</system.tests.rotate>
+        <unit.tests>!long</unit.tests>
+        <system.tests>!long</system.tests>
       </properties>
       <build>
         <plugins>
@@ -718,6 +708,53 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>long-group</id>
+      <activation>
+        <property>
+          <name>long.group</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.tests>long-${long.group}</unit.tests>
+        <system.tests>long-${long.group}</system.tests>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-unit-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+        <file>
+          <exists>src/test/java</exists>
+        </file>
+      </activation>
+      <properties>
+        <named.tests>${test}</named.tests>
+        <named.tests.phase>process-classes</named.tests.phase>
+        <unit.tests></unit.tests>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-system-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+        <file>
+          <exists>src/test/java</exists>
+        </file>
+      </activation>
+      <properties>
+        <named.tests>${it.test}</named.tests>
+        <named.tests.phase>process-classes</named.tests.phase>
+        <system.tests>any() | none()</system.tests>
+        <skipTests>true</skipTests>
+        <skipITs>false</skipITs>
+      </properties>
     </profile>
     <profile>
       <!-- Measures unit test coverage. Reports are in target/site/jacoco of each module. -->

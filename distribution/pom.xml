@@ -378,6 +378,19 @@
           <!-- With the current class names, this order keeps the slowest tests from running last. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
+        <executions>
+          <execution>
+            <!-- Runs on its own, because its clusters need both processors. -->
+            <id>torture</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>torture &amp; (${system.tests})</groups>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -589,31 +602,6 @@
               <projectType>application</projectType>
               <includeProvidedScope>true</includeProvidedScope>
             </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Runs the fault-injection tests against complete clusters. -->
-      <id>faults</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Runs on its own, because its clusters need both processors. -->
-                <id>torture</id>
-                <goals>
-                  <goal>integration-test</goal>
-                </goals>
-                <configuration>
-                  <groups>torture</groups>
-                  <forkCount>1</forkCount>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -121,33 +121,4 @@
     </plugins>
   </build>
 
-  <profiles>
-    <profile>
-      <!-- Checks formatting and lints the console's scripts and styles. Only this profile requires npm. -->
-      <id>faults</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.4</version>
-            <executions>
-              <execution>
-                <id>biome</id>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <phase>verify</phase>
-                <configuration>
-                  <executable>npx</executable>
-                  <commandlineArgs>--yes @biomejs/biome@2.6.11 ci --error-on-warnings</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
-
 </project>

@@ -7,7 +7,7 @@
     <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <!-- Checks the sources of all modules. It depends on none of them, so it runs while core is compiled on another thread. -->
+  <!-- Applies the formatter and Checkstyle to the sources of all modules at once, for .ci/lint. -->
   <artifactId>static-checks</artifactId>
   <packaging>pom</packaging>
   <name>QuorumMQ static checks</name>
@@ -33,15 +33,6 @@
             </excludes>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>formatted</id>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>validate</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -53,15 +44,6 @@
           <includes>${checked.sources}</includes>
           <excludes>${unchecked.sources}</excludes>
         </configuration>
-        <executions>
-          <execution>
-            <id>sizes-and-habits</id>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>validate</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

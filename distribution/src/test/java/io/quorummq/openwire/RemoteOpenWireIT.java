@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.openwire;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.RemoteMode;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** Runs one of the tests of OpenWire clients again in {@link RemoteMode}. */
+/** Runs the tests of OpenWire clients again in {@link RemoteMode}. */
+@LongGroup.Shards
 final class RemoteOpenWireIT {
-    private static final List<Class<?>> CLIENT_TESTS = List.of(
+    static final List<Class<?>> CLIENT_TESTS = List.of(
             DuplicateDetectionTest.class,
             MultiProtocolTopicTest.class,
             OlderOpenWireClientTest.class,
@@ -16,8 +19,9 @@ final class RemoteOpenWireIT {
             OpenWireMessagesTest.class,
             OpenWireTest.class);
 
-    @Test
-    void clientsCannotTellThatTheirQueuesAreOnAnotherShard() {
-        RemoteMode.runInTurn(CLIENT_TESTS, Set.of());
+    @ParameterizedTest
+    @FieldSource("CLIENT_TESTS")
+    void clientsCannotTellThatTheirQueuesAreOnAnotherShard(Class<?> tests) {
+        RemoteMode.run(tests, Set.of());
     }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.torture.ResourceBaseline;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * Tests that a backlog larger than the heap uses disk rather than memory, and that all nodes release both when it is
  * drained.
  */
+@LongGroup.Limits
 final class BacklogIT {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogIT.class);
     private static final String HEAP = "-Xmx128m";

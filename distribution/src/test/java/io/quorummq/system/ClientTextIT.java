@@ -12,6 +12,7 @@ import io.quorummq.config.Port;
 import io.quorummq.console.ConsoleClient;
 import io.quorummq.core.credential.SignatureMethod;
 import io.quorummq.openwire.ClassicClient;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -71,6 +72,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongGroup.Limits
 final class ClientTextIT {
     private static final String PLAIN = "x";
     private static final List<String> FILLERS = List.of(PLAIN, "\n", "\u0301\u0323", "%_", "#.", "*.");

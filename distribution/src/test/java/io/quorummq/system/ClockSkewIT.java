@@ -10,6 +10,7 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that messages are neither early nor an hour late when one node's clock is off by an hour, regardless of which
  * node is the leader and which nodes stop.
  */
+@LongGroup.Failover
 final class ClockSkewIT {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration PATIENCE = TestCluster.PATIENCE;

@@ -10,6 +10,7 @@ import io.quorummq.console.ConsoleClient;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import org.openqa.selenium.Keys;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("timing")
+@LongGroup.Packages
 final class ConsoleIT {
     private static final Credential OPERATOR = new Credential("operator", "keyForTests");
     private static final String MARKUP = "<img src=x onerror=alert(1)>";

@@ -4,6 +4,7 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the Dockerfile and the Kubernetes manifests of the tarball, as far as that is possible without Docker and
  * Kubernetes.
  */
+@LongGroup.Packages
 final class ContainerIT {
     private static final String READY = "readinessProbe";
 

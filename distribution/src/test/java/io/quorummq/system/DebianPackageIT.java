@@ -3,12 +3,14 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the life cycle of the Debian package with the real dpkg. A script substitutes for the running systemd. */
+@LongGroup.Packages
 final class DebianPackageIT {
     private static final int CHANGED_ADMIN_PORT = 9191;
 

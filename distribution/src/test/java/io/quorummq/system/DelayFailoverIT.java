@@ -8,6 +8,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadDestinationKind;
 import io.quorummq.torture.load.LoadProtocol;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * early. Leaders and the whole cluster are killed while the messages are sent and while they become due.
  * docs/internals/load-generator.md has the command for a longer run.
  */
+@LongGroup.Failover
 final class DelayFailoverIT {
     private static final Logger LOG = LoggerFactory.getLogger(DelayFailoverIT.class);
 

@@ -16,6 +16,7 @@ import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.replication.backup.BackupMetadata;
+import io.quorummq.testing.LongGroup;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the leader and one follower under load, and follows the manual with the files of the third node. */
+@LongGroup.Recovery
 final class DisasterRecoveryIT {
     private static final Duration PATIENCE = ShardedCluster.PATIENCE;
     private static final int PRODUCERS = 4;

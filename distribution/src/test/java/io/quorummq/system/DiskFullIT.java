@@ -9,6 +9,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.TextMessage;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * are rejected and consumers continue. When the disk is completely full, the node stops participating. Everything
  * resumes automatically when space is freed.
  */
+@LongGroup.Limits
 class DiskFullIT {
     private static final int DISK_MEGABYTES = 900;
     private static final long RESERVE_BYTES = 64L << 20;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.localcluster.ClusterSettings;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.torture.history.ChecksummedBody;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.history.GuaranteeViolation;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * thousands and identify that message. It must report nothing when the same broker behaves correctly under the same
  * load.
  */
+@LongGroup.FaultsOverload
 class FaultyBuildIT {
     private static final long SEED = 20_261_129;
     private static final int SOUND_SENDS = 800;

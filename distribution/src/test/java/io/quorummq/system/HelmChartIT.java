@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -12,12 +13,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests what the Helm chart renders and, on request, how a release behaves on a real control plane. */
+/** Tests what the Helm chart renders, and how a release behaves on a real control plane. */
 final class HelmChartIT {
     private static final String CHART = "src/dist/helm/quorummq";
 
@@ -25,7 +25,7 @@ final class HelmChartIT {
     private Path scratch;
 
     @Test
-    @EnabledIfSystemProperty(named = "quorummq.test.kubernetes", matches = "true")
+    @LongGroup.Helm
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void releaseKeepsItsMajorityAndItsMessagesThroughScalingAndUpgrades() throws Exception {
         try (var machine = Sandbox.boot(scratch)) {
@@ -34,7 +34,7 @@ final class HelmChartIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorummq.test.kubernetes", matches = "true")
+    @LongGroup.Helm
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void defaultReleaseContinuesAfterReinstallationAndShrinks() throws Exception {
         try (var machine = Sandbox.boot(scratch)) {

@@ -3,6 +3,7 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.testing.TestSeed;
 import java.io.File;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the product on JDK 25, with the options and the ahead-of-time cache that the launcher uses there. */
+@LongGroup.Packages
 final class Jdk25IT {
     @TempDir
     private Path directory;

@@ -12,6 +12,7 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that time-based guarantees and deduplication survive a leader failure. All tests share one cluster. */
+@LongGroup.Failover
 final class LeaseFailoverIT {
     private static final int CALL_SECONDS_MAX = 30;
     /**

@@ -11,6 +11,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that one {@code config apply} revokes a permission on all shards of a cluster that is in use, for good. */
+@LongGroup.Failover
 final class LiveConfigurationIT {
     private static final String SETTINGS = """
             <security-settings>

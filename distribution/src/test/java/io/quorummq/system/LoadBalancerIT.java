@@ -11,6 +11,7 @@ import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.system.FailoverClients.Library;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.MissingPrerequisite;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every client library of the manual, with its documented URL, behind HAProxy while nodes fail. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@LongGroup.Clients
 final class LoadBalancerIT {
     @TempDir
     Path directory;

@@ -3,6 +3,7 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code torture --node-outages} with a fault that affects one node. */
 @Tag("torture")
+@LongGroup.FaultsOverload
 final class NodeOutagesIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

@@ -8,6 +8,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongGroup.Clients
 final class PublishedSdksIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Path CLIENTS = Path.of("src", "test", "clients");

@@ -11,6 +11,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the receive count of a paged message stays exact however many leaders fail in between. */
+@LongGroup.Failover
 final class ReceiveCountFailoverIT {
     private static final int KILLS = 5;
     private static final int RECEIVES_MAX = KILLS + 1;

@@ -10,6 +10,7 @@ import io.quorummq.config.Port;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients of followers during failures that close no connection: dropped packets and a frozen leader. */
+@LongGroup.Failover
 final class RelayFailureIT {
     private static final String QUEUE = "orders";
 

@@ -11,6 +11,7 @@ import io.quorummq.config.Port;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.openwire.ClassicClient;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * Tests that rewinds redeliver exactly the right messages when leaders fail between and during them, and that the
  * message trace survives these failures.
  */
+@LongGroup.Failover
 final class RewindFailoverIT {
     private static final Logger LOG = LoggerFactory.getLogger(RewindFailoverIT.class);
     private static final String QUEUE = "orders";

@@ -26,7 +26,7 @@ import javax.naming.ldap.Rdn;
 /** An OpenLDAP server with users and groups. It runs as a child process and listens on loopback. */
 @SuppressWarnings("BanJNDI") // The only server that it contacts is its own child process.
 final class Slapd implements AutoCloseable {
-    /** Where .ci/run unpacks the package. */
+    /** Where .ci/install-tools unpacks the package. */
     private static final Path UNPACKED = Path.of("/opt/slapd");
 
     /** The root of the unpacked package, or else of an installed one. */

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs a Spring Boot application, with local transactions and with XA, while its queues move to three shards and their leaders are killed. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@LongGroup.Shards
 final class SpringAcrossShardsIT {
     private static final Logger LOG = LoggerFactory.getLogger(SpringAcrossShardsIT.class);
     private static final List<String> NUMBERS =

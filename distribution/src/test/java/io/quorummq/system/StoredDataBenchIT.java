@@ -3,6 +3,7 @@ package io.quorummq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the benchmarks that store data and kill nodes, with very little data. Their times are not checked. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@LongGroup.Packages
 final class StoredDataBenchIT {
     @TempDir
     private Path directory;

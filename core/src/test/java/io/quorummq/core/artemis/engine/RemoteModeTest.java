@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.RemoteMode;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** Runs one of the tests of core, AMQP and MQTT clients again in {@link RemoteMode}. */
+/** Runs the tests of core, AMQP and MQTT clients again in {@link RemoteMode}. */
 final class RemoteModeTest {
-    private static final List<Class<?>> CLIENT_TESTS = List.of(
+    static final List<Class<?>> CLIENT_TESTS = List.of(
             AmqpDrainTest.class,
             AmqpRejectionTest.class,
             AmqpTransactionTest.class,
@@ -30,7 +33,14 @@ final class RemoteModeTest {
             "rejectedMessageIsReportedAndNotAcknowledged");
 
     @Test
-    void clientsCannotTellThatTheirQueuesAreOnAnotherShard() {
-        RemoteMode.runInTurn(CLIENT_TESTS, FOR_ONE_SHARD);
+    void jmsContractHoldsAcrossShards() {
+        RemoteMode.run(JmsContractTest.class, FOR_ONE_SHARD);
+    }
+
+    @LongGroup.Shards
+    @ParameterizedTest
+    @FieldSource("CLIENT_TESTS")
+    void clientsCannotTellThatTheirQueuesAreOnAnotherShard(Class<?> tests) {
+        RemoteMode.run(tests, FOR_ONE_SHARD);
     }
 }

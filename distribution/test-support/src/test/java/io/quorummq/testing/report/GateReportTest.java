@@ -4,36 +4,21 @@ package io.quorummq.testing.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.testing.Checkout;
-import io.quorummq.testing.Rotation;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class GateReportTest {
-    private static final long SEED = 7;
-
     private final StringWriter out = new StringWriter();
 
     @TempDir
     Path root;
-
-    @BeforeEach
-    void writeRotation() throws IOException {
-        source("FirstIT", "class", "");
-        source("SecondIT", "class", "");
-        write(Rotation.FILE, "FirstIT | long | takes minutes | 0\nSecondIT | long | takes minutes | 0\n");
-        var recorded = new StringBuilder();
-        for (var test : rotation().tests()) {
-            recorded.append(test.name() + " | long | takes minutes | "
-                    + rotation().changedChecksum(test).orElseThrow() + "\n");
-        }
-        write(Rotation.FILE, recorded.toString());
-    }
 
     @Test
     void timesAreReportedPerModuleAndPhaseAlthoughModulesOverlap() throws IOException {
@@ -66,18 +51,15 @@ final class GateReportTest {
     }
 
     @Test
-    void classThatDidNotRunFailsTheBuildUnlessItWaitsForItsTurn() throws IOException {
-        var waiting = rotation().omittedTests().get(0).name();
-        var due = waiting.equals("FirstIT") ? "SecondIT" : "FirstIT";
-        result(due, 1, "");
+    void classOfTheGateThatDidNotRunFailsTheBuild() throws IOException {
+        source("LongIT", "@LongGroup.Upgrade\nclass", "");
         source("Contract", "abstract class", "    @Test\n");
         source("Helper", "class", "");
         source("RanTest", "class", "");
         result("RanTest", 1, "");
         assertThat(report("")).isTrue();
-        assertThat(out.toString()).contains(waiting + ": takes minutes", "-Dquorummq.test.seed=" + SEED);
 
-        Files.delete(root.resolve("core/target/surefire-reports/TEST-a." + due + ".xml"));
+        source("PartlyLongIT", "class", "    @LongGroup.Upgrade\n");
         source("UnboundIT", "class", "");
         source("Misnamed", "class", "    @Test\n");
         source("SkippedTest", "class", "");
@@ -89,7 +71,23 @@ final class GateReportTest {
                         .replaceFirst("(?s)\n\n.*", "")
                         .lines()
                         .skip(1))
-                .containsExactlyInAnyOrder("  a." + due, "  a.UnboundIT", "  a.Misnamed", "  a.SkippedTest");
+                .containsExactlyInAnyOrder("  a.PartlyLongIT", "  a.UnboundIT", "  a.Misnamed", "  a.SkippedTest");
+    }
+
+    @Test
+    void everyLongGroupRequiresTheClassesWithItsAnnotation() throws IOException {
+        source("GateTest", "class", "");
+        for (var annotation : LongGroup.class.getClasses()) {
+            var tags = annotation.getAnnotationsByType(Tag.class);
+            var group = tags[1].value().substring(LongGroup.TAG_PREFIX.length());
+            var name = annotation.getSimpleName();
+            source(name + "IT", "@LongGroup." + name + "\nclass", "");
+
+            assertThat(tags[0].value()).isEqualTo("long");
+            assertThat(report(group, "")).as(group).isFalse();
+            result(name + "IT", 1, "");
+            assertThat(report(group, "")).as(group).isTrue();
+        }
     }
 
     @Test
@@ -111,12 +109,12 @@ final class GateReportTest {
                         "SLOW: starve: a client waited");
     }
 
-    private Rotation rotation() {
-        return new Rotation(new Checkout(root), SEED, false);
+    private boolean report(String log) throws IOException {
+        return report(LongGroup.GATE, log);
     }
 
-    private boolean report(String log) throws IOException {
-        return new GateReport(rotation(), log.lines().toList(), new PrintWriter(out, true)).print();
+    private boolean report(String level, String log) throws IOException {
+        return new GateReport(new Checkout(root), level, log.lines().toList(), new PrintWriter(out, true)).print();
     }
 
     private void source(String name, String kind, String members) throws IOException {

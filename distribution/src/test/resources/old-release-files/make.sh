@@ -1,7 +1,7 @@
 #!/bin/sh
-# Records a release in the directory named after its commit: its own jars, its stored instance directories, interface.txt,
+# Records a release in the directory named after its version: its own jars, its stored instance directories, interface.txt,
 # properties.txt, and the results in session.txt. The requests in session.txt, keys.txt and command-lines.txt are written by hand.
-# Usage: make.sh COMMIT INSTALLATION
+# Usage: make.sh VERSION INSTALLATION
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -15,9 +15,9 @@ trap 'kill $nodes $filler 2>/dev/null || :; wait; rm -rf "$scratch"' EXIT
 export QUORUMMQ_SECRET_ID=AKIDstored QUORUMMQ_SECRET_KEY=secretKeyOfTheStored
 # Each release has ports of its own, so that their tests can run at the same time.
 case $1 in
-    1841587) level=1 offset=3900 raft_port=16411 ;;
-    1c7f8178) level=3 offset=3910 raft_port=16421 push_port=16430 ;;
-    15378a13) level=4 offset=3890 raft_port=16441 push_port=16450 ;;
+    0.1.0) level=1 offset=3900 raft_port=16411 ;;
+    0.2.0) level=3 offset=3910 raft_port=16421 push_port=16430 ;;
+    0.3.0) level=4 offset=3890 raft_port=16441 push_port=16450 ;;
 esac
 mqtt_client=$HOME/.m2/repository/org/eclipse/paho/org.eclipse.paho.client.mqttv3/1.2.5/org.eclipse.paho.client.mqttv3-1.2.5.jar
 

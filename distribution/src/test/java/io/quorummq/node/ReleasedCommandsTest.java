@@ -45,7 +45,7 @@ final class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/commands/released.txt", delimiter = '|')
+    @CsvFileSource(resources = "/old-release-files/0.3.0/node-commands.txt", delimiter = '|')
     void commandIsReadAndWrittenAsReleased(String name, Target target, String required, String optional) {
         var type = node.assembly().services().handlerOf(name).orElseThrow().type();
         var shortest = with(new ClusterRequest(name, Map.of()), required);

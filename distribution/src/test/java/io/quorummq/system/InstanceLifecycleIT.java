@@ -62,7 +62,7 @@ final class InstanceLifecycleIT {
     /** The instance's launcher refers to the installation that created it, which no longer exists. */
     @Test
     void instanceOfOldReleaseRunsWithSpecifiedInstallation() throws Exception {
-        ReleaseFixtures.LEVEL_1.unpack("one-node", directory);
+        ReleaseFixtures.V0_1_0.unpack("one-node", directory);
         var launcher = DistributionLauncher.of(directory.resolve("n1/bin/quorummq"), directory);
         var lost = launcher.run("run");
         assertThat(lost.exitCode()).isEqualTo(2);

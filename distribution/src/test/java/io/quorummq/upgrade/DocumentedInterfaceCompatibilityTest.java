@@ -65,7 +65,7 @@ final class DocumentedInterfaceCompatibilityTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void commandsAndRequestsHaveSameOutcomes(@TempDir Path directory) throws Exception {
         // Sessions are recorded on one shard without an applied configuration, unlike the data of later releases.
-        var data = release == ReleaseFixtures.LEVEL_1 ? release : ReleaseFixtures.LEVEL_3;
+        var data = release == ReleaseFixtures.V0_1_0 ? release : ReleaseFixtures.V0_2_0;
         try (var node = StoredCluster.withSystemClock(data, "one-node", directory)) {
             var session = node.session();
             var differences = new SoftAssertions();

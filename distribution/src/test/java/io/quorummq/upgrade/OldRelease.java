@@ -49,7 +49,7 @@ public final class OldRelease {
         }
         for (var entry : List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))) {
             var jar = Path.of(entry);
-            if (release == ReleaseFixtures.LEVEL_1
+            if (release == ReleaseFixtures.V0_1_0
                     && ONLY_IN_TESTS.matcher(jar.getFileName().toString()).matches()) {
                 Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
             }

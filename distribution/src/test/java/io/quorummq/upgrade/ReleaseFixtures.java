@@ -9,18 +9,18 @@ import java.nio.file.Path;
  * its commands, actions and configuration keys.
  */
 public enum ReleaseFixtures {
-    LEVEL_1("1841587", 1, 0),
-    LEVEL_3("1c7f8178", 3, 16_430),
-    LEVEL_4("15378a13", 4, 16_450);
+    V0_1_0("0.1.0", 1, 0),
+    V0_2_0("0.2.0", 3, 16_430),
+    V0_3_0("0.3.0", 4, 16_450);
 
     private static final Path DIRECTORY = Path.of("src/test/resources/old-release-files");
 
-    private final String commit;
+    private final String version;
     private final int level;
     private final int pushPort;
 
-    ReleaseFixtures(String commit, int level, int pushPort) {
-        this.commit = commit;
+    ReleaseFixtures(String version, int level, int pushPort) {
+        this.version = version;
         this.level = level;
         this.pushPort = pushPort;
     }
@@ -40,7 +40,7 @@ public enum ReleaseFixtures {
     }
 
     Path file(String name) {
-        return DIRECTORY.resolve(commit).resolve(name);
+        return DIRECTORY.resolve(version).resolve(name);
     }
 
     /** Unpacks the instance directories of a cluster, each into a subdirectory named after its node. */
@@ -55,6 +55,6 @@ public enum ReleaseFixtures {
 
     @Override
     public String toString() {
-        return commit;
+        return version;
     }
 }

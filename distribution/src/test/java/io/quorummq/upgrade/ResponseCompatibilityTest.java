@@ -33,7 +33,7 @@ final class ResponseCompatibilityTest {
 
     @BeforeAll
     static void load() throws IOException {
-        old = OldRelease.classLoader(ReleaseFixtures.LEVEL_4);
+        old = OldRelease.classLoader(ReleaseFixtures.V0_3_0);
     }
 
     @AfterAll
@@ -42,7 +42,7 @@ final class ResponseCompatibilityTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/commands/responses.txt", delimiter = '|', quoteCharacter = '`')
+    @CsvFileSource(resources = "/old-release-files/0.3.0/node-responses.txt", delimiter = '|', quoteCharacter = '`')
     void bothVersionsReadAndWriteTheSameJson(String name, String sample) throws Exception {
         var type = Class.forName(JsonCodec.class.getPackageName() + "." + name);
         var oldType = old.loadClass("io.quorummq.cluster." + name);

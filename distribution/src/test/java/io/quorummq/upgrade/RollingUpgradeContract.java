@@ -151,7 +151,7 @@ abstract class RollingUpgradeContract {
         install(n2, today);
         transferLeadershipTo(n3);
         assertThat(levels().inForce()).isEqualTo(former);
-        if (release == ReleaseFixtures.LEVEL_1) {
+        if (release == ReleaseFixtures.V0_1_0) {
             assertRejectsRequestsUnsupportedByOldLeader();
         }
         if (former < RELAY_LEVEL) {
@@ -173,7 +173,7 @@ abstract class RollingUpgradeContract {
                     .isEqualTo(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", former)));
             // From release 0.2.0 on, the command only refers to the node's log for the reason.
             assertThat(transfer(n3).err())
-                    .contains(release == ReleaseFixtures.LEVEL_1 ? "too old" : "failed to start serving");
+                    .contains(release == ReleaseFixtures.V0_1_0 ? "too old" : "failed to start serving");
             install(cluster.awaitLeader(PATIENCE), today);
             assertThat(cluster.awaitLeader(PATIENCE)).isNotEqualTo(n3);
         }
@@ -257,7 +257,7 @@ abstract class RollingUpgradeContract {
      * the key.
      */
     private void skipWarmUp(LocalNode node, InstallationDirectory version) throws IOException {
-        var knowsKey = version.equals(today) || release != ReleaseFixtures.LEVEL_1;
+        var knowsKey = version.equals(today) || release != ReleaseFixtures.V0_1_0;
         var file = node.home().resolve("etc/broker.xml");
         var plugin = "ReplicationPlugin\">";
         var configured = plugin + "<property key=\"rehearsals\" value=\"0\"/>";
@@ -293,7 +293,7 @@ abstract class RollingUpgradeContract {
         load.faultStarted(what);
         // A leader of the first release can confirm an OpenWire commit that it has rolled back while stopping its
         // engine.
-        var isLeaderOld = release == ReleaseFixtures.LEVEL_1
+        var isLeaderOld = release == ReleaseFixtures.V0_1_0
                 && !upgraded.contains(cluster.awaitLeader(PATIENCE).label());
         history.distrustDeletesOf(client -> isLeaderOld && client.startsWith(LoadProtocol.OPENWIRE.label()));
         disturbance.apply();

@@ -23,7 +23,7 @@ final class StoredDataSplitTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void storedTenantMovesWithItsMessagesAndLimits(@TempDir Path directory) throws Exception {
-        try (var cluster = StoredCluster.withStoredClock(ReleaseFixtures.LEVEL_3, "one-node", directory)) {
+        try (var cluster = StoredCluster.withStoredClock(ReleaseFixtures.V0_2_0, "one-node", directory)) {
             assertThat(cluster.status().shards()).hasSize(1);
             assertThat(cluster.data().resolve("layout")).doesNotExist();
 

@@ -78,7 +78,7 @@ abstract class StoredLevel3DataContract extends StoredDataContract {
         await().atMost(Duration.ofMinutes(2)).until(() -> cluster.posts().size() >= 2);
 
         assertThat(cluster.posts()).extracting(Post::body).containsExactly("first", "second");
-        var isLevel3 = release == ReleaseFixtures.LEVEL_3;
+        var isLevel3 = release == ReleaseFixtures.V0_2_0;
         var key = isLevel3 ? "whsec_c3RvcmVkLWtleS1vZi10aGUtc3Vic2NyaXB0aW9u" : "stored-key-of-the-subscription";
         var mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"));

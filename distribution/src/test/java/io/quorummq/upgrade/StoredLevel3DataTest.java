@@ -16,10 +16,10 @@ final class StoredLevel3DataTest extends StoredLevel3DataContract {
     private static Path directory = Path.of("");
 
     StoredLevel3DataTest(StoredCluster cluster) {
-        super(ReleaseFixtures.LEVEL_3, cluster, List.of());
+        super(ReleaseFixtures.V0_2_0, cluster, List.of());
     }
 
     static Stream<StoredCluster> clusters() {
-        return clustersOf(ReleaseFixtures.LEVEL_3, directory);
+        return clustersOf(ReleaseFixtures.V0_2_0, directory);
     }
 }

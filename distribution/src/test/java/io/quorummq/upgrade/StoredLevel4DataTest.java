@@ -26,11 +26,11 @@ final class StoredLevel4DataTest extends StoredLevel3DataContract {
     private static Path directory = Path.of("");
 
     StoredLevel4DataTest(StoredCluster cluster) {
-        super(ReleaseFixtures.LEVEL_4, cluster, List.of("applied", "fields", "grouped", "paused"));
+        super(ReleaseFixtures.V0_3_0, cluster, List.of("applied", "fields", "grouped", "paused"));
     }
 
     static Stream<StoredCluster> clusters() {
-        return clustersOf(ReleaseFixtures.LEVEL_4, directory);
+        return clustersOf(ReleaseFixtures.V0_3_0, directory);
     }
 
     @Test

@@ -4,6 +4,6 @@ package io.quorummq.upgrade;
 /** Tests a rolling upgrade from release 0.1.0. */
 final class UpgradeFromLevel1IT extends RollingUpgradeContract {
     UpgradeFromLevel1IT() {
-        super(ReleaseFixtures.LEVEL_1);
+        super(ReleaseFixtures.V0_1_0);
     }
 }

@@ -4,6 +4,6 @@ package io.quorummq.upgrade;
 /** Tests a rolling upgrade from release 0.2.0. */
 final class UpgradeFromLevel3IT extends RollingUpgradeContract {
     UpgradeFromLevel3IT() {
-        super(ReleaseFixtures.LEVEL_3);
+        super(ReleaseFixtures.V0_2_0);
     }
 }

@@ -38,7 +38,7 @@ final class WireCompatibilityTest {
 
     @BeforeAll
     static void load() throws IOException {
-        old = OldRelease.classLoader(ReleaseFixtures.LEVEL_1);
+        old = OldRelease.classLoader(ReleaseFixtures.V0_1_0);
     }
 
     @AfterAll

@@ -5,6 +5,7 @@ import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.send.ApiSend;
@@ -247,7 +248,7 @@ final class HalfMessageQueue implements HalfMessages {
             // Like its delay, the time to live of a CMQ caller's message counts from the commit.
             message.setExpiration(message.getExpiration() + clock.millis() - prepared);
         }
-        message.reencode();
+        MessageEncoding.update(message);
         try {
             var isDelayed = MessageMapper.dueMillis(message) > clock.millis();
             policy.check(SendPath.HALF_COMMIT, ApiSend.forward(queue, List.of(message), isDelayed));

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.half;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
@@ -102,7 +103,7 @@ public final class JmsHalfMessageHandler {
         }
         // Remove the property, so that a consumer that forwards the message does not prepare it again.
         message.removeProperty(STEP);
-        message.reencode();
+        MessageEncoding.update(message);
         return queues.apply(queue).prepare(message, new HalfMessage.Sender(name.account(), replyTo, name.key()));
     }
 

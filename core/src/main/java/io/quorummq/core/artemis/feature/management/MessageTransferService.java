@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.ForwardMode;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
@@ -142,7 +143,7 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPoli
     private void forward(Message message, MoveTarget target, Transaction tx) throws Exception {
         message.setAddress(target.destination());
         message.setRoutingType(null);
-        message.reencode();
+        MessageEncoding.updateAfterMove(message);
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         ForwardMode.MOVE.applyTo(stored);
         try {
@@ -168,7 +169,7 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPoli
         }
         message.setAddress(target.getAddress());
         message.setRoutingType(target.getRoutingType());
-        message.reencode();
+        MessageEncoding.updateAfterMove(message);
         // Disable duplicate detection, because the target already knows the message's duplicate id from the original
         // send.
         var context = new RoutingContextImpl(tx)

@@ -7,6 +7,7 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -191,7 +192,7 @@ final class BatchDelivery {
         }
         if (dueMillis(envelope) != envelope.dueMillis()) {
             message.setScheduledDeliveryTime(dueMillis(envelope));
-            message.reencode();
+            MessageEncoding.update(message);
         }
         if (envelope.mode() == ForwardMode.MQTT) {
             message.setRoutingType(destination.routing());
@@ -239,7 +240,7 @@ final class BatchDelivery {
                 && !message.isDurable()
                 && !policy.limits().storesAsSent(queue.getAddress().toString())) {
             DurabilityUpgrade.makeDurable(message);
-            message.reencode();
+            MessageEncoding.update(message);
         }
     }
 
@@ -284,7 +285,7 @@ final class BatchDelivery {
         message.setScheduledDeliveryTime(0L);
         message.setRoutingType(null);
         MessageMapper.setDeadLetterReason(message, reason);
-        message.reencode();
+        MessageEncoding.updateAfterMove(message);
         return message;
     }
 
@@ -318,7 +319,7 @@ final class BatchDelivery {
             binding = Objects.requireNonNull(server.getPostOffice().getBinding(queue.getName()), "deleted queue");
             message.setAddress(queue.getAddress());
             message.setRoutingType(queue.getRoutingType());
-            message.reencode();
+            MessageEncoding.update(message);
         }
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         new ForwardOrigin(source, Accounts.idOf(user)).applyTo(stored);

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.AddressLookups;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -147,7 +148,7 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
                     markUndeliverable(message, context.getAddress(message), rejection);
                 }
                 message.setAddress(kept);
-                message.reencode();
+                MessageEncoding.updateAfterMove(message);
                 context.addQueue(kept, fallback.get());
                 return;
             }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.send.SendLimits;
@@ -57,7 +58,7 @@ final class PublishRulesPlugin implements ActiveMQServerMessagePlugin {
         MessageMapper.stamp(message, clock.millis());
         if (!message.isDurable() && !limits.storesAsSent(topic.toString())) {
             DurabilityUpgrade.makeDurable(message);
-            message.reencode();
+            MessageEncoding.update(message);
         }
     }
 }

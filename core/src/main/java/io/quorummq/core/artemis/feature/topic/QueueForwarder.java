@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
@@ -69,7 +70,7 @@ final class QueueForwarder implements Divert {
         copy.setRoutingType(RoutingType.ANYCAST);
         copy.removeExtraBytesProperty(Message.HDR_ROUTE_TO_IDS);
         MessageMapper.stamp(copy, clock.millis());
-        copy.reencode();
+        MessageEncoding.update(copy);
         OversizedMessagePlugin.passClaim(message, copy);
         if (isRemote) {
             ForwardMode.SUBSCRIPTION.applyTo(copy);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.message.MessageEncoding;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -63,7 +64,7 @@ public final class DeliveryModes {
         }
         var shown = converted == stored ? new AmqpMessageCopy((AMQPStandardMessage) converted) : converted;
         shown.setDurable(false);
-        shown.reencode();
+        MessageEncoding.update(shown);
         return shown;
     }
 }

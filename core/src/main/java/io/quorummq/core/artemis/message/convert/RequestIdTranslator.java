@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -102,7 +103,7 @@ public final class RequestIdTranslator implements ActiveMQServerMessagePlugin {
             var id = originalId(shown.toString());
             if (id != null) {
                 message.setCorrelationID(id);
-                message.reencode();
+                MessageEncoding.update(message);
             }
         }
     }

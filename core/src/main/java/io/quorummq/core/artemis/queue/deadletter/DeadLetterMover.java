@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.deadletter;
 
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
@@ -223,7 +224,7 @@ public final class DeadLetterMover {
         copy.setRoutingType(routing);
         MessageMapper.setDeadLetterReason(copy, reason);
         MessageMapper.stamp(copy, clock.millis());
-        copy.reencode();
+        MessageEncoding.updateAfterMove(copy);
         return LargeServerMessageImpl.checkLargeMessage(copy, storage);
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel;
 import java.time.InstantSource;
@@ -114,7 +115,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         if (context.getMirrorSource() != null) {
             // Artemis mirrors a relative delay as it was sent, and it would start again in every copy.
             message.setScheduledDeliveryTime(due);
-            message.reencode();
+            MessageEncoding.update(message);
         }
         var queues = new ArrayList<Queue>();
         context.getContexListing().values().forEach(list -> {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.plugin;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MqttFields;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
@@ -122,7 +123,7 @@ public final class PluginEngine implements EnginePart, SendPolicies {
             if (MqttFields.isFromMqtt(message)) {
                 MqttFields.setUserProperties(message, checked.added());
             }
-            message.reencode();
+            MessageEncoding.update(message);
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
@@ -120,7 +121,7 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
         changed |= makeDurable(message, address);
         policy.check(SendPath.CLIENT_STORAGE, send);
         if (changed) {
-            message.reencode();
+            MessageEncoding.update(message);
         }
     }
 

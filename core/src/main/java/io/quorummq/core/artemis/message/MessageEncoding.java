@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message;
+
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+
+/** Applies the broker's changes of a message to its encoded form. */
+public final class MessageEncoding {
+    private MessageEncoding() {}
+
+    /** Encodes the message again, and keeps the AMQP field {@code to}, which belongs to the producer. */
+    public static void update(Message message) {
+        if (message instanceof AMQPStandardMessage amqp) {
+            // Artemis encodes from the sections that it has decoded, and reading a field makes it decode them.
+            amqp.getTimestamp();
+            amqp.messageChanged();
+            amqp.getEncodeSize();
+            amqp.getTimestamp();
+        } else {
+            message.reencode();
+        }
+    }
+
+    /** Encodes a dead letter or a moved message again. As in Artemis, {@code to} becomes its new address. */
+    public static void updateAfterMove(Message message) {
+        message.reencode();
+    }
+}

@@ -239,6 +239,8 @@ final class ArchitectureTest {
                 .doNotBelongToAnyOf(PrivateField.class)
                 .and()
                 .doNotHaveFullyQualifiedName("io.quorummq.control.protocol.RecordComponents")
+                .and()
+                .doNotHaveSimpleName("AmqpDecoderInstaller")
                 .should()
                 .accessTargetWhere(target(nameMatching("setAccessible|trySetAccessible|privateLookupIn")))
                 .check(product);

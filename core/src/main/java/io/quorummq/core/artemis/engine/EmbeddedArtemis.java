@@ -258,7 +258,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         server.admission()::ratesOf,
                         remote(),
                         context.part(ResourceLimitEngine.class),
-                        context.budget()));
+                        context.budget(),
+                        context.level()));
     }
 
     /** Makes the engine run the node's plugins. Must be called before the engine starts. */

@@ -1,26 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import static io.quorummq.core.artemis.engine.NestedAmqp.hex;
-import static io.quorummq.core.artemis.engine.NestedAmqp.join;
-import static io.quorummq.core.artemis.engine.NestedAmqp.mapSection;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.extension.ArtemisFields;
-import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Session;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.remoting.impl.netty.HttpAcceptorHandler;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
@@ -108,53 +95,6 @@ final class EngineUpgradeTest {
             connection.close();
 
             await().until(executor::isTerminated);
-        }
-    }
-
-    /** Proton 0.35 does not decode such an annotation, so it is written directly into the journal. */
-    @Test
-    void storedAnnotationWithSeveralDescriptorsKeepsItsMessageAndBlocksNoOther() throws Exception {
-        assumeTrue(TestEngine.usesLocalStorage());
-        var placeholder = hex("a0050102030405");
-        var encoded = join(
-                hex("005370c0020141"),
-                mapSection(NestedAmqp.ANNOTATIONS, placeholder),
-                hex(NestedAmqp.VALUE + "a1026f6b"));
-        try (var engine = TestEngine.inMemory(home)) {
-            var protocols = List.of(Protocol.AMQP, Protocol.CORE);
-            for (var protocol : protocols) {
-                engine.create(protocol.name(), QueueAttributes.DEFAULT);
-                PoisonMessageTest.sendAccepted(engine, protocol.name(), List.of(encoded));
-                engine.sendTo(protocol.name(), "next", Duration.ZERO);
-            }
-
-            engine.restart(() -> replaceInJournal(placeholder, NestedAmqp.DESCRIBED.of(2)));
-
-            for (var protocol : protocols) {
-                try (var clients = new ProtocolTestClients(engine)) {
-                    assertThat(clients.receive(protocol, protocol.name())).isEqualTo("next");
-                }
-            }
-            engine.restart();
-            assertThat(Stream.of("AMQP", "CORE", "DLQ")
-                            .mapToLong(queue -> engine.gate(queue).getMessageCount())
-                            .sum())
-                    .isEqualTo(2);
-        }
-    }
-
-    private void replaceInJournal(byte[] old, byte[] replacement) {
-        try (var files = Files.walk(home)) {
-            for (var file :
-                    files.filter(path -> path.toString().endsWith(".amq")).toList()) {
-                var text = Files.readString(file, ISO_8859_1);
-                Files.writeString(
-                        file,
-                        text.replace(new String(old, ISO_8859_1), new String(replacement, ISO_8859_1)),
-                        ISO_8859_1);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -32,7 +32,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -51,9 +50,6 @@ final class PoisonMessageTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final byte[] DURABLE = hex("005370c0020141");
     private static final byte[] TEXT = hex(VALUE + "a1026f6b");
-
-    /** Proton does not decode these at any depth. */
-    private static final List<NestedAmqp> UNDECODED = List.of(NestedAmqp.DESCRIBED, NestedAmqp.DESCRIPTORS);
 
     private static TestEngine engine;
 
@@ -81,7 +77,7 @@ final class PoisonMessageTest {
     }
 
     private static List<byte[]> unsafeBodies() {
-        return Stream.concat(unsafeValues().stream(), UNDECODED.stream().map(nesting -> nesting.of(2)))
+        return unsafeValues().stream()
                 .map(value -> join(DURABLE, hex(VALUE), value))
                 .toList();
     }
@@ -159,10 +155,8 @@ final class PoisonMessageTest {
         var messages = new ArrayList<byte[]>();
         for (var nesting : NestedAmqp.values()) {
             var value = nesting.of(31);
-            if (!UNDECODED.contains(nesting)) {
-                // The message is not durable, so that its annotations are encoded again.
-                messages.add(join(mapSection(ANNOTATIONS, value), mapSection(PROPERTIES, value), TEXT));
-            }
+            // The message is not durable, so that its annotations are encoded again.
+            messages.add(join(mapSection(ANNOTATIONS, value), mapSection(PROPERTIES, value), TEXT));
             messages.add(join(hex(VALUE), nesting.of(1_000)));
         }
         sendAccepted("limits", messages);
@@ -184,9 +178,7 @@ final class PoisonMessageTest {
         engine.create("heads", QueueAttributes.DEFAULT);
         try (var client = new AmqpClient(engine);
                 var sender = client.connection().openStreamSender("heads")) {
-            var values = unsafeValues();
-            UNDECODED.forEach(nesting -> values.add(nesting.of(2)));
-            for (var value : values) {
+            for (var value : unsafeValues()) {
                 for (var section : List.of(ANNOTATIONS, PROPERTIES)) {
                     assertThat(send(sender, join(mapSection(section, value), TEXT)))
                             .isEqualTo(DeliveryState.Type.REJECTED);
@@ -341,7 +333,7 @@ final class PoisonMessageTest {
         }
     }
 
-    private static DeliveryState.Type send(StreamSender sender, byte[] encoded) throws Exception {
+    static DeliveryState.Type send(StreamSender sender, byte[] encoded) throws Exception {
         var message = sender.beginMessage();
         try (var out = message.rawOutputStream()) {
             out.write(encoded);

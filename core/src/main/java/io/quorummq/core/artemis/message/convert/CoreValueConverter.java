@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.message.decode.EncodedValue;
 import java.math.BigDecimal;
 import java.util.Date;
 import java.util.LinkedHashMap;
@@ -45,6 +46,9 @@ public final class CoreValueConverter {
                 || value instanceof Character
                 || value instanceof byte[]) {
             return value;
+        }
+        if (value instanceof EncodedValue encoded) {
+            return of(encoded.decoded());
         }
         if (value instanceof Number number) {
             return number(number);

@@ -27,9 +27,6 @@ public final class AmqpEncodingValidator {
     /** The maximum size of a symbol. */
     private static final int SYMBOL_BYTES_MAX = 1024;
 
-    private static final Set<Byte> DESCRIPTOR_CODES =
-            Set.of(EncodingCodes.SMALLULONG, EncodingCodes.ULONG, EncodingCodes.SYM8, EncodingCodes.SYM32);
-
     private static final long DATA = 0x75;
     private static final long AMQP_VALUE = 0x77;
     private static final Set<String> BODY_NAMES =
@@ -166,9 +163,6 @@ public final class AmqpEncodingValidator {
                 // Proton decodes some of these as if every element had its own constructor
                 throw new UnsafeEncodingException("an array in " + part + " has several descriptors; allowed: one");
             }
-            if (depthMax == METADATA_DEPTH_MAX) {
-                requireDecodableDescriptor(level > depth);
-            }
             level = deeper(level);
             charge(count);
             value(level);
@@ -176,14 +170,6 @@ public final class AmqpEncodingValidator {
         }
         for (var i = 0L; i < count; i++) {
             content(code, level);
-        }
-    }
-
-    /** Proton fails at any other descriptor, and Artemis would then close the connection. */
-    private void requireDecodableDescriptor(boolean followsAnother) {
-        if (followsAnother || (in.hasRemaining() && !DESCRIPTOR_CODES.contains(in.get(in.position())))) {
-            throw new UnsafeEncodingException("a value in " + part
-                    + " has an unsupported descriptor; allowed: one descriptor, which is a symbol or a ulong");
         }
     }
 

@@ -5,7 +5,7 @@ package io.quorummq.core.artemis.message.decode;
 public final class UnsafeEncodingException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
-    UnsafeEncodingException(String reason) {
+    public UnsafeEncodingException(String reason) {
         super(reason);
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
@@ -29,6 +30,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
     private final RemoteEngine remote;
     private final ResourceLimitEngine limits;
     private final Semaphore busyConnections;
+    private final FeatureLevel level;
 
     /**
      * Creates the plugin.
@@ -42,11 +44,13 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             BiFunction<RemotingConnection, @Nullable SimpleString, SendRateLimits> rates,
             RemoteEngine remote,
             ResourceLimitEngine limits,
-            MemoryBudget budget) {
+            MemoryBudget budget,
+            FeatureLevel level) {
         this.remote = remote;
         this.limits = limits;
         this.busyConnections = FrameBufferSizer.busyConnections(budget);
         this.rates = rates;
+        this.level = level;
         this.coalescing = coalescing;
         this.refusals = refusals;
     }
@@ -58,7 +62,8 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             ValidatingFrameDecoder.install(context.getHandler().getTransport());
             context.addEventHandler(new LinkSelectorRewriter());
             context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote));
-            context.addEventHandler(new LinkRoutingHandler(context, address -> rates.apply(connection, address)));
+            context.addEventHandler(
+                    new LinkRoutingHandler(context, address -> rates.apply(connection, address), level));
             context.addEventHandler(new CoordinatorInstaller(context));
             context.addEventHandler(new IdleTimeoutHandler(context));
             var usage = limits.of(connection);

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.protocol.amqp;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_CONTROL_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import java.util.Optional;
@@ -35,9 +36,14 @@ final class LinkRoutingHandler implements EventHandler {
 
     private final AMQPConnectionContext connection;
     private final Function<@Nullable SimpleString, SendRateLimits> rates;
+    private final FeatureLevel level;
 
-    LinkRoutingHandler(AMQPConnectionContext connection, Function<@Nullable SimpleString, SendRateLimits> rates) {
+    LinkRoutingHandler(
+            AMQPConnectionContext connection,
+            Function<@Nullable SimpleString, SendRateLimits> rates,
+            FeatureLevel level) {
         this.rates = rates;
+        this.level = level;
         this.connection = connection;
     }
 
@@ -100,7 +106,8 @@ final class LinkRoutingHandler implements EventHandler {
             connection
                     .getSessionExtension(receiver.getSession())
                     .addReceiver(
-                            receiver, (session, link) -> new RateLimitedReceiver(connection, session, link, rates));
+                            receiver,
+                            (session, link) -> new RateLimitedReceiver(connection, session, link, rates, level));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.AmqpInput;
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.message.RoutingTypes;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RateLimitedReceiver extends ProtonServerReceiverContext {
     private final Function<@Nullable SimpleString, SendRateLimits> rates;
+    private final FeatureLevel level;
     private final @Nullable AmqpInput input;
     private long lastBytes = Long.MAX_VALUE;
     private boolean isWaiting;
@@ -35,9 +37,11 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
             AMQPConnectionContext connection,
             AMQPSessionContext session,
             Receiver receiver,
-            Function<@Nullable SimpleString, SendRateLimits> rates) {
+            Function<@Nullable SimpleString, SendRateLimits> rates,
+            FeatureLevel level) {
         super(session.getSessionSPI(), connection, session, receiver);
         this.rates = rates;
+        this.level = level;
         this.input = IncomingFlowControl.amqpInputOf(
                 connection.getConnectionCallback().getTransportConnection());
     }
@@ -49,7 +53,7 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
             input.onPartial(delivery);
         }
         var reader = IncomingTransferValidator.reader(
-                this, delivery, super.trySelectMessageReader(link, delivery), this::closeCurrentReader);
+                this, delivery, super.trySelectMessageReader(link, delivery), level, this::closeCurrentReader);
         return reader instanceof AMQPLargeMessageReader ? new LargeTransferReader(this) : reader;
     }
 

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
 import java.nio.ByteBuffer;
+import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
 import org.apache.qpid.proton.codec.DecodeException;
 import org.apache.qpid.proton.codec.DecoderImpl;
 import org.apache.qpid.proton.engine.Transport;
@@ -42,6 +43,19 @@ final class ValidatingFrameDecoder extends DecoderImpl {
         } catch (UnsafeEncodingException e) {
             throw new DecodeException(e.getMessage());
         }
-        return decoder.readObject();
+        var frame = decoder.getBuffer();
+        var start = frame.position();
+        try {
+            return decoder.readObject();
+        } catch (DecodeException e) {
+            // Proton is faster for the usual frames, but rejects some descriptors, such as a string in a link's filter.
+            var complete = TLSEncode.getDecoder();
+            complete.setBuffer(frame.position(start));
+            try {
+                return complete.readObject();
+            } finally {
+                complete.setBuffer(null);
+            }
+        }
     }
 }

@@ -246,3 +246,23 @@ tests:
       - {series: 'quorummq_queues{job="quorummq", instance="n2"}', values: 7x1}
     promql_expr_test:
       - {expr: 'panel(Queues)', eval_time: 1m, exp_samples: [{labels: '{}', value: 7}]}
+
+  - name: a queue has unreadable messages, and a tenant whose queues are not scraped has unreadable filters
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_queue_unreadable_items{job="quorummq", instance="n1", kind="message", queue="orders", id="17"}', values: 3x2}
+      - {series: 'quorummq_unreadable_items{job="quorummq", instance="n1", shard="0", kind="message"}', values: 3x2}
+      - {series: 'quorummq_unreadable_items{job="quorummq", instance="n2", shard="1", kind="filter"}', values: 2x2}
+      - {series: 'quorummq_unreadable_items{job="quorummq", instance="n2", shard="1", kind="record"}', values: 0x2}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: QuorumMQUnreadableItems
+        exp_alerts:
+          - exp_labels: {job: quorummq, kind: message, queue: orders, id: "17", severity: warning}
+            exp_annotations:
+              summary: 3 stored items of kind message cannot be read in orders, first 17
+              description: Run "quorummq cluster status" to see the cause. For messages, run "quorummq quarantine list" with the name of the queue.
+          - exp_labels: {job: quorummq, kind: filter, severity: warning}
+            exp_annotations:
+              summary: 2 stored items of kind filter cannot be read
+              description: Run "quorummq cluster status" to see the cause. For messages, run "quorummq quarantine list" with the name of the queue.

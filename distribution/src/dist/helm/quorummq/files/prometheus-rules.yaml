@@ -232,6 +232,14 @@ groups:
         annotations:
           summary: 'A message has waited {{ $value | humanizeDuration }} to leave shard {{ $labels.shard }}'
           description: 'Its queue is full, or the shard of that queue is unavailable. Run "quorummq shard outboxes".'
+      - alert: QuorumMQUnreadableItems
+        expr: >-
+          max by (job, kind, queue, id) (quorummq_queue_unreadable_items) > 0
+          or on (job, kind) sum by (job, kind) (quorummq_unreadable_items) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} stored items of kind {{ $labels.kind }} cannot be read{{ if $labels.queue }} in {{ $labels.queue }}, first {{ $labels.id }}{{ end }}'
+          description: 'Run "quorummq cluster status" to see the cause. For messages, run "quorummq quarantine list" with the name of the queue.'
       - alert: QuorumMQQueueNotConsumed
         expr: >-
           max by (job, queue) (quorummq_queue_messages{state="visible", queue!~"([^.]+[.])?(DLQ|ExpiryQueue)"}) > 0

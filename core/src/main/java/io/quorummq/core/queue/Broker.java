@@ -204,6 +204,11 @@ public interface Broker {
         return CompletableFuture.completedStage(OutboxFlushResult.EMPTY);
     }
 
+    /** Returns the stored items of all tenants that the broker cannot read. */
+    default List<UnreadableStatus> unreadableItems() {
+        return List.of();
+    }
+
     /** Returns the current usage of the broker's resource limits. */
     default List<LimitUsage> limits() {
         return List.of();

@@ -53,9 +53,11 @@ public final class Metrics implements AutoCloseable {
         beforeScrape(new PerShardMeters(shards, labels -> new DelayAndLeaseMeters(registry, labels))::refresh);
         beforeScrape(new PerShardMeters(shards, labels -> new LimitMeters(registry, labels))::refresh);
         beforeScrape(new PerShardMeters(shards, labels -> new OutboxMeters(registry, labels))::refresh);
+        beforeScrape(new PerShardMeters(shards, labels -> new UnreadableItemMeters(registry, labels))::refresh);
         defaultQueues = QueueMetrics.ofTenant(ofDefaultTenant, shards, TenantName.DEFAULT, "");
         allQueues = new PerShardMeters(
-                shards, labels -> new QueueMetrics(ofAllTenants, labels, broker -> broker.inventory(""), any -> true));
+                shards,
+                labels -> new QueueMetrics(ofAllTenants, labels, broker -> broker.inventory(""), any -> true, true));
     }
 
     private static PrometheusMeterRegistry newRegistry() {

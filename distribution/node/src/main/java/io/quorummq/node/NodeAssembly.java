@@ -52,6 +52,7 @@ import io.quorummq.control.split.automatic.AutoSplitMeters;
 import io.quorummq.control.split.automatic.LoadReporter;
 import io.quorummq.control.status.ClusterReports;
 import io.quorummq.control.status.ReplicaVerifier;
+import io.quorummq.control.status.UnreadableItemWarnings;
 import io.quorummq.node.monitoring.CertificateExpiryMonitor;
 import io.quorummq.node.monitoring.ClockSkewMonitor;
 import io.quorummq.node.monitoring.DiskSpaceMonitor;
@@ -263,6 +264,7 @@ final class NodeAssembly {
         return List.of(
                 reports,
                 verifier,
+                new UnreadableItemWarnings(shards),
                 ports.acceptors(),
                 ports.router().vanishedNodeCheck(management.leaders()::unreachableNodes),
                 tls,

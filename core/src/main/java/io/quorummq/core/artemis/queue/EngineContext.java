@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.OutboxName;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.lease.LeaseLimits;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -25,6 +26,7 @@ public final class EngineContext {
     private final LeaseLimits leaseLimits;
     private final MemoryBudget budget;
     private final FeatureLevel level;
+    private final UnreadableItems unreadableItems;
     private List<EnginePart> parts = List.of();
     private volatile boolean serving;
     private volatile boolean isPaused;
@@ -40,11 +42,17 @@ public final class EngineContext {
         this.clock = clock;
         this.random = random;
         this.level = level;
+        this.unreadableItems = new UnreadableItems(clock);
     }
 
     /** Returns the feature level of the cluster, which determines what may be stored. */
     public FeatureLevel level() {
         return level;
+    }
+
+    /** Returns the registry to which the engine reports the stored items that it cannot read. */
+    public UnreadableItems unreadableItems() {
+        return unreadableItems;
     }
 
     /** Returns the memory budget of this engine. */

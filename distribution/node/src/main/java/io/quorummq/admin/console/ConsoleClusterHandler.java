@@ -61,7 +61,8 @@ public final class ConsoleClusterHandler {
 
     /** Returns the status of the cluster. Only the users of the default tenant see its shards. */
     CompletableFuture<byte[]> status(Credential user) {
-        var status = send(AdminCommands.status(false));
+        var status = send(AdminCommands.status(false))
+                .thenApply(all -> user.isAdministrator() ? all : TenantClusterView.withoutNames(all));
         return user.tenant().isDefault()
                 ? status.thenCompose(all -> ClusterOverview.of(all, cluster))
                         .thenApply(all -> Json.bytes(all.members()))

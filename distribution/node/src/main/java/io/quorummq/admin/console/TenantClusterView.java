@@ -4,6 +4,7 @@ package io.quorummq.admin.console;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
+import io.quorummq.core.queue.UnreadableStatus;
 import java.util.List;
 
 /**
@@ -34,6 +35,14 @@ final class TenantClusterView {
                 List.of(new ShardStatus(metadata.shard(), own.leader(), 0, replicas)),
                 List.of(),
                 status.level());
+    }
+
+    /** Returns the status without the warnings that name the queues and messages of any tenant. */
+    static ClusterStatus withoutNames(ClusterStatus status) {
+        var warnings = status.warnings().stream()
+                .filter(warning -> !warning.startsWith(UnreadableStatus.WARNING_PREFIX))
+                .toList();
+        return new ClusterStatus(status.cluster(), status.shards(), warnings, status.level(), status.standby());
     }
 
     private static boolean isVoter(ReplicaStatus node, ShardStatus own) {

@@ -59,6 +59,7 @@ import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.TimingStatistics;
+import io.quorummq.core.queue.UnreadableStatus;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.tenant.TrafficClass;
@@ -412,6 +413,11 @@ public final class ArtemisBroker implements Broker {
     @Override
     public HalfMessages halfMessages(QueueRecord queue) {
         return context.part(HalfMessageEngine.class).of(gate(queue.name()));
+    }
+
+    @Override
+    public List<UnreadableStatus> unreadableItems() {
+        return context.unreadableItems().status();
     }
 
     @Override

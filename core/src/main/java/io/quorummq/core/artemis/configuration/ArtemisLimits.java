@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.configuration;
 
 import io.quorummq.core.artemis.message.decode.AmqpDecoderInstaller;
 import io.quorummq.core.artemis.message.selector.XPathSelector;
+import io.quorummq.core.artemis.message.unreadable.MessageRecords;
 import org.apache.activemq.artemis.api.config.ServerLocatorConfig;
 import org.apache.activemq.artemis.selector.filter.ComparisonExpression;
 
@@ -20,5 +21,6 @@ final class ArtemisLimits {
         // Artemis would not start with a discovery group, even an unused one.
         System.getProperties().putIfAbsent(ServerLocatorConfig.DISCOVERY_ENABLED_PROPERTY, "true");
         AmqpDecoderInstaller.install();
+        MessageRecords.install();
     }
 }

@@ -29,6 +29,7 @@ import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.artemis.message.selector.CoreSelectorInterceptor;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.protocol.amqp.AmqpConnectionPlugin;
 import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
@@ -220,6 +221,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var federation = new FederationDurabilityPlugin(server);
         return List.of(
                 unsafe,
+                new MessageProbe(),
                 new UnsafeCorePacketGuard(),
                 new SelectorDepthLimit(),
                 new FilterCorrector(),

@@ -2,17 +2,22 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
+import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.QueueFactory;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Extends Artemis' last-value queue with the operator's pause and with selectors that run in linear time. */
-final class EngineLastValueQueue extends LastValueQueue implements PausableQueue {
+/** Extends Artemis' last-value queue with the operator's pause, a quarantine, and selectors that run in linear time. */
+final class EngineLastValueQueue extends LastValueQueue implements PausableQueue, QuarantiningQueue, ReadAheadOverhead {
+    private final Quarantine quarantine;
     private final boolean isPausedAfterRestore;
     private volatile boolean isPausedByOperator;
 
@@ -22,7 +27,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
             @Nullable PageSubscription pages,
             ActiveMQServer server,
             QueueFactory factory,
-            boolean isPausedAfterRestore) {
+            EngineContext context) {
         super(
                 configuration,
                 filter,
@@ -35,7 +40,59 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
                 server.getExecutorFactory().getExecutor(),
                 server,
                 factory);
-        this.isPausedAfterRestore = isPausedAfterRestore;
+        this.isPausedAfterRestore = context.pauses(configuration);
+        this.quarantine = new Quarantine(this, server, context);
+    }
+
+    @Override
+    public Quarantine quarantine() {
+        return quarantine;
+    }
+
+    @Override
+    public synchronized void addTail(MessageReference ref, boolean direct) {
+        if (!quarantine.holdIfUnreadable(ref)) {
+            super.addTail(ref, direct);
+        }
+    }
+
+    @Override
+    public void addHead(MessageReference ref, boolean scheduling) {
+        if (!quarantine.holdIfUnreadable(ref)) {
+            super.addHead(ref, scheduling);
+        }
+    }
+
+    @Override
+    public synchronized void reload(MessageReference ref) {
+        if (!quarantine.holdIfUnreadable(ref)) {
+            super.reload(ref);
+        }
+    }
+
+    @Override
+    public synchronized @Nullable MessageReference removeReferenceWithID(long id) throws Exception {
+        var found = quarantine.take(id);
+        return found.isPresent() ? found.get().ref() : super.removeReferenceWithID(id);
+    }
+
+    @Override
+    public int deleteMatchingReferences(int flushLimit, @Nullable Filter filter, AckReason reason) throws Exception {
+        // Artemis would fail at an unreadable message that is still on its page.
+        var readable = new PredicateMessageFilter(
+                message -> quarantine.isReadable(message) && (filter == null || filter.match(message)));
+        return super.deleteMatchingReferences(flushLimit, readable, reason)
+                + (filter == null ? quarantine.discardAll() : 0);
+    }
+
+    @Override
+    public long getMessageCount() {
+        return super.getMessageCount() + quarantine.unpaged();
+    }
+
+    @Override
+    public long additionalReferences() {
+        return quarantine.chargedToReadAhead();
     }
 
     @Override

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
 public final class GateQueue extends QueueImpl
-        implements TraceableQueue, DeadLetterSource, ReadAheadOverhead, PausableQueue {
+        implements TraceableQueue, DeadLetterSource, ReadAheadOverhead, PausableQueue, QuarantiningQueue {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
     private final GateQueueRegistry registry;
@@ -70,6 +70,7 @@ public final class GateQueue extends QueueImpl
     private final LongPollConsumer receiver;
     private final QueueTrace trace;
     private final OrderedGroups groups;
+    private final Quarantine quarantine;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
     private final MessageTransit transit = new MessageTransit();
@@ -101,6 +102,7 @@ public final class GateQueue extends QueueImpl
                 factory);
         this.server = server;
         this.isPausedAfterRestore = context.pauses(configuration);
+        this.quarantine = new Quarantine(this, server, context);
         this.registry = context.queues();
         this.rules = context.rulesAt(getAddress());
         this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
@@ -148,12 +150,17 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public long additionalReferences() {
-        return groups.additionalReferences();
+        return groups.additionalReferences() + quarantine.chargedToReadAhead();
     }
 
     @Override
     public QueueTrace trace() {
         return trace;
+    }
+
+    @Override
+    public Quarantine quarantine() {
+        return quarantine;
     }
 
     public VisibilityGate gate() {
@@ -206,7 +213,8 @@ public final class GateQueue extends QueueImpl
      * that a receive without a wait time does not wait for them.
      */
     public long activeCount() {
-        return Math.max(0, countInPlace() - table.leased() - hidden.delayed() - getDeliveringCount());
+        return Math.max(
+                0, countInPlace() - table.leased() - hidden.delayed() - quarantine.count() - getDeliveringCount());
     }
 
     @Override
@@ -298,7 +306,7 @@ public final class GateQueue extends QueueImpl
      */
     @Override
     protected boolean scheduleIfPossible(MessageReference ref) {
-        if (gate.isDeleted(ref) || gate.hideUntilCommitted(ref)) {
+        if (gate.isDeleted(ref) || gate.hideUntilCommitted(ref) || quarantine.holdIfUnreadable(ref)) {
             return true;
         }
         groups.markInFlightIfLeased(ref);
@@ -316,6 +324,9 @@ public final class GateQueue extends QueueImpl
     /** Restores a message from the journal. Called for each such message when the engine starts. */
     @Override
     public synchronized void reload(MessageReference ref) {
+        if (quarantine.holdIfUnreadable(ref)) {
+            return;
+        }
         leases.reloaded(ref);
         groups.markInFlightIfLeased(ref);
         if (gate.hide(ref, due.loadedAsOf(ref))) {
@@ -332,7 +343,7 @@ public final class GateQueue extends QueueImpl
     @Override
     public synchronized void addSorted(MessageReference ref, boolean scheduling) {
         if (!purger.deleteIfCleared(ref, false)
-                && (scheduling || !gate.hideAgain(ref))
+                && (scheduling || !(quarantine.holdIfUnreadable(ref) || gate.hideAgain(ref)))
                 && evictor.makeRoomInRing(ref)) {
             super.addSorted(ref, true);
         }
@@ -352,7 +363,7 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public void addHead(MessageReference ref, boolean scheduling) {
-        if (scheduling || !gate.hideAgain(ref)) {
+        if (scheduling || !(quarantine.holdIfUnreadable(ref) || gate.hideAgain(ref))) {
             super.addHead(ref, true);
         }
     }
@@ -524,7 +535,7 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public synchronized @Nullable MessageReference removeReferenceWithID(long id) throws Exception {
-        var found = table.takeMessage(id);
+        var found = table.takeMessage(id).or(() -> quarantine.take(id).map(Quarantine.Entry::ref));
         return found.isPresent() ? found.get() : super.removeReferenceWithID(id);
     }
 
@@ -542,7 +553,10 @@ public final class GateQueue extends QueueImpl
      */
     @Override
     public boolean deleteReference(long id) throws Exception {
-        return purger.deleteHiddenMessage(id) || super.deleteReference(id) || hidden.deleteInBucket(id);
+        return quarantine.discard(id)
+                || purger.deleteHiddenMessage(id)
+                || super.deleteReference(id)
+                || hidden.deleteInBucket(id);
     }
 
     /** Returns the first delayed messages without locking the queue. */
@@ -566,7 +580,7 @@ public final class GateQueue extends QueueImpl
     private long countInPlace() {
         // For a queue without pages, the superclass count already excludes cleared messages.
         var gone = pageSubscription == null ? 0 : purger.heldCount(super.getDeliveringCount());
-        return super.getMessageCount() + hidden.count() - gone;
+        return super.getMessageCount() + hidden.count() + quarantine.unpaged() - gone;
     }
 
     /**

@@ -80,8 +80,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     /** Creates a last-value queue as Artemis does, but with limited read-ahead. */
     private Queue lastValueQueue(QueueConfiguration config, Filter filter, @Nullable PageSubscription pages) {
         var keyed = hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME);
-        var queue =
-                new EngineLastValueQueue(keyed, filter, withReadAheadLimit(pages), server, this, context.pauses(keyed));
+        var queue = new EngineLastValueQueue(keyed, filter, withReadAheadLimit(pages), server, this, context);
         server.getCriticalAnalyzer().add(queue);
         return queue;
     }

@@ -102,7 +102,7 @@ final class QueuePurger {
         count += deleteHidden(filter, reason);
         count += deleteWaiting(() -> waiting.of(new ThrottlingDeletionFilter(queue, storage, filter)));
         if (filter == null) {
-            count += delete(takeRest(), reason);
+            count += delete(takeRest(), reason) + queue.quarantine().discardAll();
         }
         count += deleteHidden(filter, reason);
         if (filter == null && !queue.isClosed()) {

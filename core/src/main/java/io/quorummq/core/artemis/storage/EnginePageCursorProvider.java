@@ -2,12 +2,16 @@
 package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.storage.paging.PageRecordReader;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.PagingStore;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.impl.PageCursorProviderImpl;
+import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.server.ActiveMQServerLogger;
 import org.apache.activemq.artemis.utils.collections.ConcurrentLongHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +39,24 @@ public class EnginePageCursorProvider extends PageCursorProviderImpl {
         super.close(subscription);
         if (isOpen) {
             addQueues(-1);
+        }
+    }
+
+    /** Deletes consumed pages with the files of their large messages. Artemis would stop at an unreadable one. */
+    @Override
+    protected void finishCleanup(List<Page> consumed) {
+        try {
+            for (var page : consumed) {
+                page.close(false, false);
+                page.delete(PageRecordReader.readAll(page, storageManager, true));
+                var subscriptions = new ArrayList<PageSubscription>();
+                forEachSubscription(subscriptions::add);
+                for (var subscription : subscriptions) {
+                    subscription.onDeletePage(page);
+                }
+            }
+        } catch (Exception e) {
+            ActiveMQServerLogger.LOGGER.problemCleaningPageAddress(store.getAddress(), e);
         }
     }
 

@@ -26,11 +26,8 @@ record HalfMessageJournal(StorageManager storage) {
     }
 
     Message decode(HalfMessage half) {
-        var message = MessagePersister.getInstance()
+        return MessagePersister.getInstance()
                 .decode(ActiveMQBuffers.wrappedBuffer(half.encoded.clone()), null, null, storage);
-        // Force an AMQP message to parse its sections now. Parsing later would undo changes made in the meantime.
-        message.getScheduledDeliveryTime();
-        return message;
     }
 
     void add(Transaction tx, HalfMessage half) throws Exception {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.thread.FutureExecutor;
@@ -157,6 +158,7 @@ final class BacklogCursor {
                         && consumed.isRemoved(message.getMessageNumber()))) {
             return false;
         }
-        return gate.gate().isVisible(ref);
+        return gate.gate().isVisible(ref)
+                && MessageProbe.faultOf(ref.getMessage()).isEmpty();
     }
 }

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
+import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
@@ -104,7 +105,9 @@ final class BatchDelivery {
                 EncodedMessage.discard(message);
                 throw e;
             }
-            if (isDropped && envelope.isDeadLetter()) {
+            // No filter can tell whether an unreadable message was meant for its queue.
+            if (isDropped
+                    && (envelope.isDeadLetter() || MessageProbe.faultOf(message).isPresent())) {
                 throw NotStoredException.permanent("no queue of the address accepts the message");
             }
         } catch (NotStoredException e) {

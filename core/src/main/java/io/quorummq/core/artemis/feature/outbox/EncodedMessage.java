@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.message.convert.MessageCopier;
+import io.quorummq.core.artemis.message.unreadable.UnreadableContent;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -83,6 +84,9 @@ public final class EncodedMessage {
         var large = head instanceof LargeServerMessage amqp
                 ? storage.onLargeMessageCreate(id, amqp)
                 : storage.createCoreLargeMessage(id, head);
+        if (head instanceof ICoreMessage) {
+            UnreadableContent.of(head).ifPresent(content -> content.attachToLargeCore(large.toMessage()));
+        }
         try {
             for (var start = 0; start < file.length; start += CHUNK_BYTES) {
                 large.addBytes(Arrays.copyOfRange(file, start, Math.min(file.length, start + CHUNK_BYTES)));
@@ -95,7 +99,15 @@ public final class EncodedMessage {
 
     /** Creates the message for a delivery. It keeps its storage ID unless it is large, and so needs a file of its own. */
     public Message decodeKeepingId(StorageManager storage) throws Exception {
-        return isLarge ? decode(storage) : decodeRecord(storage);
+        var message = isLarge ? decode(storage) : decodeRecord(storage);
+        var unreadable = UnreadableContent.of(message);
+        if (unreadable.isPresent()) {
+            // Only another version can have read it. Its placeholder must not be delivered and acknowledged.
+            discard(message);
+            throw new IllegalStateException("cannot read a message of another shard: "
+                    + unreadable.get().reason());
+        }
+        return message;
     }
 
     private Message decodeRecord(StorageManager storage) {

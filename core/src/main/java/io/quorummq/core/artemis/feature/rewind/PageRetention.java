@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.feature.rewind.RetainedPageJournal.MovedMessage;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.PageKeeper;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.artemis.storage.paging.PageRecordReader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -336,13 +337,7 @@ final class PageRetention implements PageKeeper {
 
     /** Reads all messages that were written to the page. */
     LinkedList<PagedMessage> messages(long number) throws Exception {
-        var page = store.newPageObject(number);
-        page.open(false);
-        try {
-            return page.read(storage);
-        } finally {
-            page.close(false, false);
-        }
+        return PageRecordReader.readAll(store.newPageObject(number), storage, false);
     }
 
     static long produced(PagedMessage message) {

@@ -19,8 +19,8 @@ public final class CoreEncodingValidator {
 
     private CoreEncodingValidator() {}
 
-    /** Checks the properties of a message that was just received, before their first use decodes them. */
-    static void checkProperties(CoreMessage message) {
+    /** Checks the properties of a message that was just received or loaded, before their first use decodes them. */
+    public static void checkProperties(CoreMessage message) {
         var position = (int) ArtemisFields.CORE_PROPERTIES_POSITION.get(message);
         if (position >= 0 && message.getBuffer() != null) {
             map(message.getBuffer().duplicate().readerIndex(position), "the properties");

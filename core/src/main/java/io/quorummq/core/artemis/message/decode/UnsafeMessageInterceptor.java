@@ -69,12 +69,17 @@ public final class UnsafeMessageInterceptor implements Interceptor, ActiveMQServ
             ServerSession session, @Nullable Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
             throws ActiveMQException {
         if (message instanceof CoreMessage && message.containsProperty(REJECTED)) {
-            var error = rejection(String.valueOf(message.getObjectProperty(REJECTED)));
-            if (tx != null) {
-                tx.markAsRollbackOnly(error);
-            }
-            throw error;
+            reject(tx, String.valueOf(message.getObjectProperty(REJECTED)));
         }
+    }
+
+    /** Fails the send of an unsafe message, and its transaction. */
+    public static void reject(@Nullable Transaction tx, String reason) throws ActiveMQException {
+        var error = rejection(reason);
+        if (tx != null) {
+            tx.markAsRollbackOnly(error);
+        }
+        throw error;
     }
 
     /** Returns the error for the producer of an unsafe message. */

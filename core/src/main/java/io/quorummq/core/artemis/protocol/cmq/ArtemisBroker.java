@@ -394,7 +394,7 @@ public final class ArtemisBroker implements Broker {
         var delayed = gate.hidden().delayed();
         var leased = gate.table().leased() + gate.getDeliveringCount();
         return new QueueCounts(
-                Math.max(0, total - leased - delayed),
+                Math.max(0, total - leased - delayed - gate.quarantine().count()),
                 leased,
                 delayed,
                 rewinds().count(gate),

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
+import io.quorummq.core.artemis.message.unreadable.UnreadableContent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQPropertyConversionException;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.reader.MessageUtil;
@@ -66,6 +68,12 @@ record DelayTicket(long firstId, long shownId, long due, int deliveries, long fi
             bytes = message.getExtraBytesProperty(PROPERTY);
         } catch (ActiveMQPropertyConversionException notOurs) {
             return Optional.empty();
+        }
+        if (bytes == null && message instanceof ICoreMessage) {
+            // An unreadable message must still reach the quarantine of its queue.
+            bytes = UnreadableContent.of(message)
+                    .map(content -> content.findCoreProperty(PROPERTY))
+                    .orElse(null);
         }
         if (bytes == null
                 || bytes.length < SIZE_WITHOUT_QUEUES + Long.BYTES

@@ -115,8 +115,6 @@ final class EvictableMessage implements PagedMessage {
      * page since the last read.
      */
     void reloaded(PagedMessage decoded) {
-        // Force parsing now. An AMQP message is parsed on first use, and other threads must not see it during that.
-        decoded.getMessage().getScheduledDeliveryTime();
         transactionId = decoded.getTransactionID();
         content = decoded;
     }

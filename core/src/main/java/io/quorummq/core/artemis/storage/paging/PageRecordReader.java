@@ -2,16 +2,21 @@
 package io.quorummq.core.artemis.storage.paging;
 
 import io.netty.buffer.Unpooled;
+import io.quorummq.core.artemis.message.unreadable.PageRecords;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.core.buffers.impl.ChannelBufferWrapper;
 import org.apache.activemq.artemis.core.io.SequentialFile;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
+import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.paging.impl.PageReadWriter;
 import org.apache.activemq.artemis.core.paging.impl.PagedMessageImpl;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.utils.collections.LinkedList;
+import org.apache.activemq.artemis.utils.collections.LinkedListImpl;
 
 /**
  * Reads the records of a page file in sequence, holding only a few blocks of the file in memory. In Artemis' format, a record is an
@@ -45,6 +50,24 @@ public final class PageRecordReader implements AutoCloseable {
         }
         file.open();
         fileBytes = file.size();
+    }
+
+    /** Replaces {@link Page#read}, which fails at an unreadable large message. A missing file has no messages. */
+    public static LinkedList<PagedMessage> readAll(Page page, StorageManager storage, boolean onlyLarge)
+            throws Exception {
+        var messages = new LinkedListImpl<PagedMessage>();
+        if (page.getFile().exists()) {
+            try (var records = new PageRecordReader(page.getFile(), 0)) {
+                for (var number = 0; records.next(); number++) {
+                    if (!onlyLarge || PagedMessageImpl.isLargeMessage(records.encoded())) {
+                        messages.addTail(records.decode(storage)
+                                .setPageNumber(page.getPageId())
+                                .setMessageNumber(number));
+                    }
+                }
+            }
+        }
+        return messages;
     }
 
     /** Moves to the next record. Returns false at the end of the file, and at a record that a crash left incomplete. */
@@ -83,14 +106,15 @@ public final class PageRecordReader implements AutoCloseable {
         return bytes(offset, recordBytes).getLong(TRANSACTION_ID_OFFSET);
     }
 
-    /** Decodes the current record as Artemis does. */
+    /** Decodes the current record. An unreadable message becomes a placeholder. */
     public PagedMessage decode(StorageManager storage) throws Exception {
+        return PageRecords.decode(encoded(), storage);
+    }
+
+    private ActiveMQBuffer encoded() throws Exception {
         var encodedBytes = recordBytes - PageReadWriter.SIZE_RECORD;
         var encoded = bytes(offset, recordBytes).slice(TRANSACTION_ID_OFFSET, encodedBytes);
-        var message = new PagedMessageImpl(encodedBytes, storage);
-        message.decode(new ChannelBufferWrapper(Unpooled.wrappedBuffer(encoded)));
-        message.initMessage(storage);
-        return message;
+        return new ChannelBufferWrapper(Unpooled.wrappedBuffer(encoded));
     }
 
     private ByteBuffer bytes(long from, int count) throws Exception {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.protocol.mqtt;
+package io.quorummq.core.artemis.message.selector;
 
 import java.util.Map;
 import java.util.function.Predicate;
@@ -9,7 +9,7 @@ import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.selector.filter.Filterable;
 
 /** A filter that selects messages for deletion by a predicate instead of a selector string. */
-record PredicateMessageFilter(Predicate<Message> condition) implements Filter {
+public record PredicateMessageFilter(Predicate<Message> condition) implements Filter {
     @Override
     public boolean match(Message message) {
         return condition.test(message);

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
-import io.quorummq.core.artemis.message.decode.AmqpDecoderInstaller;
 import io.quorummq.core.artemis.message.selector.XPathSelector;
-import io.quorummq.core.artemis.message.unreadable.MessageRecords;
 import org.apache.activemq.artemis.api.config.ServerLocatorConfig;
 import org.apache.activemq.artemis.selector.filter.ComparisonExpression;
 
@@ -14,13 +12,10 @@ import org.apache.activemq.artemis.selector.filter.ComparisonExpression;
 final class ArtemisLimits {
     private ArtemisLimits() {}
 
-    /** Must be called before the first AMQP message is decoded. */
     static void lift() {
         ComparisonExpression.MAX_WILDCARDS = Integer.MAX_VALUE;
         XPathSelector.install();
         // Artemis would not start with a discovery group, even an unused one.
         System.getProperties().putIfAbsent(ServerLocatorConfig.DISCOVERY_ENABLED_PROPERTY, "true");
-        AmqpDecoderInstaller.install();
-        MessageRecords.install();
     }
 }

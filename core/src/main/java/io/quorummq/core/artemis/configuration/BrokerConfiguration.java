@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.configuration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.PluginSettings;
 import io.quorummq.core.artemis.QueuePlugin;
+import io.quorummq.core.artemis.message.decode.AmqpDecoderInstaller;
+import io.quorummq.core.artemis.message.unreadable.MessageRecords;
 import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.storage.DiskLimit;
 import io.quorummq.core.plugin.PluginDeclaration;
@@ -60,6 +62,8 @@ public final class BrokerConfiguration {
 
     static {
         ArtemisLimits.lift();
+        AmqpDecoderInstaller.install();
+        MessageRecords.install();
     }
 
     private BrokerConfiguration(

@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.storage.paging.PageRecordReader;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.PagingStore;
@@ -49,11 +48,7 @@ public class EnginePageCursorProvider extends PageCursorProviderImpl {
             for (var page : consumed) {
                 page.close(false, false);
                 page.delete(PageRecordReader.readAll(page, storageManager, true));
-                var subscriptions = new ArrayList<PageSubscription>();
-                forEachSubscription(subscriptions::add);
-                for (var subscription : subscriptions) {
-                    subscription.onDeletePage(page);
-                }
+                onDeletePage(page);
             }
         } catch (Exception e) {
             ActiveMQServerLogger.LOGGER.problemCleaningPageAddress(store.getAddress(), e);

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.testing.FaultPlan;
 import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.testing.TestSeed;
-import io.quorummq.testing.TortureRun;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultCatalog;
 import io.quorummq.torture.standby.StandbyFault;
@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes each {@link TortureRun} of a test's level, and verifies that all guarantees hold. Only the long groups fail on
+ * Executes each {@link FaultPlan} of a test's level, and verifies that all guarantees hold. Only the long groups fail on
  * a long outage. Faults that require root are skipped with a prominent log message if it is unavailable, except in CI.
  */
 @Tag("torture")
@@ -118,16 +118,16 @@ final class TortureIT {
         assertThat(networks()).isEqualTo(networks);
     }
 
-    private static List<TortureRun> runsOf(Method test) {
+    private static List<FaultPlan> runsOf(Method test) {
         var level = AnnotationSupport.findRepeatableAnnotations(test, Tag.class).stream()
                 .filter(tag -> tag.value().startsWith(LongGroup.TAG_PREFIX))
                 .map(tag -> tag.value().substring(LongGroup.TAG_PREFIX.length()))
                 .findAny()
                 .orElse(LongGroup.GATE);
-        return TortureRun.ALL.stream().filter(run -> run.level().equals(level)).toList();
+        return FaultPlan.ALL.stream().filter(run -> run.level().equals(level)).toList();
     }
 
-    private void torture(TortureRun run) throws Exception {
+    private void torture(FaultPlan run) throws Exception {
         var hasStandby = run.options().contains("--standby");
         var faults = run.faults().stream()
                 .filter(fault -> isPossible(fault, hasStandby))
@@ -142,7 +142,7 @@ final class TortureIT {
             command.add("--allow-long-outages");
         }
         var description = "quorummq " + String.join(" ", command);
-        command.add("--directory=" + directory.resolve("run-" + TortureRun.ALL.indexOf(run)));
+        command.add("--directory=" + directory.resolve("run-" + FaultPlan.ALL.indexOf(run)));
 
         var outcome = DistributionLauncher.assembled(directory).run(CLUSTER_TIME_MAX, command.toArray(String[]::new));
 

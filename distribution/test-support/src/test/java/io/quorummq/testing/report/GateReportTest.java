@@ -81,6 +81,7 @@ final class GateReportTest {
             var tags = annotation.getAnnotationsByType(Tag.class);
             var group = tags[1].value().substring(LongGroup.TAG_PREFIX.length());
             var name = annotation.getSimpleName();
+            assertThat(report(group, "")).as("empty group").isFalse();
             source(name + "IT", "@LongGroup." + name + "\nclass", "");
 
             assertThat(tags[0].value()).isEqualTo("long");

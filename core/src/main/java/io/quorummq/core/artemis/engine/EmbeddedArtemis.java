@@ -24,6 +24,7 @@ import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.state.ClientStateLimits;
+import io.quorummq.core.artemis.message.PriorityLimit;
 import io.quorummq.core.artemis.message.decode.UnsafeCorePacketGuard;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.artemis.message.selector.CoreSelectorInterceptor;
@@ -222,6 +223,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return List.of(
                 unsafe,
                 new MessageProbe(),
+                new PriorityLimit(),
                 new UnsafeCorePacketGuard(),
                 new SelectorDepthLimit(),
                 new FilterCorrector(),

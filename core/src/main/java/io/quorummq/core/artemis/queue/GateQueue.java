@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
+import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterSource;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
@@ -33,8 +34,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
+import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -479,7 +482,21 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public int sendMessagesToDeadLetterAddress(Filter filter) throws Exception {
-        return redelivery.runAsAdministrator(() -> super.sendMessagesToDeadLetterAddress(filter));
+        return redelivery.runAsAdministrator(
+                () -> super.sendMessagesToDeadLetterAddress(MessageProbe.readable(filter)));
+    }
+
+    @Override
+    public int moveReferences(
+            int flushLimit,
+            @Nullable Filter filter,
+            SimpleString target,
+            boolean rejectDuplicates,
+            int count,
+            Binding binding)
+            throws Exception {
+        return super.moveReferences(
+                flushLimit, MessageProbe.readable(filter), target, rejectDuplicates, count, binding);
     }
 
     /**
@@ -520,7 +537,10 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public int deleteMatchingReferences(int flushLimit, @Nullable Filter filter, AckReason reason) throws Exception {
-        return purger.delete(filter, reason, paced -> super.deleteMatchingReferences(flushLimit, paced, reason));
+        return purger.delete(
+                filter == null ? null : MessageProbe.readable(filter),
+                reason,
+                paced -> super.deleteMatchingReferences(flushLimit, paced, reason));
     }
 
     @Override

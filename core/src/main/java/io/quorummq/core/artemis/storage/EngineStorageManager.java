@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
+import io.quorummq.core.artemis.message.PriorityLimit;
 import io.quorummq.core.artemis.message.unreadable.MessageRecords;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
@@ -24,11 +25,14 @@ public class EngineStorageManager extends JournalStorageManager {
     @Override
     protected LargeServerMessage parseLargeMessage(ActiveMQBuffer header) throws Exception {
         var start = header.readerIndex();
+        LargeServerMessage large;
         try {
-            return super.parseLargeMessage(header);
+            large = super.parseLargeMessage(header);
         } catch (RuntimeException e) {
             header.readerIndex(start);
-            return MessageRecords.decodeLargeCore(header, this);
+            large = MessageRecords.decodeLargeCore(header, this);
         }
+        PriorityLimit.applyTo(large.toMessage());
+        return large;
     }
 }

@@ -39,7 +39,9 @@ final class AmqpEncodingsTest {
             "e0020340", // An array of nulls
             "e00702005301540708", // An array of described values
             "730001f600", // A character above U+FFFF
-            "a102c328"); // A string that is not UTF-8
+            "005301a102c328",
+            "e00501a102c328",
+            "a102c328"); // Strings that are not UTF-8
 
     @TempDir
     Path home;
@@ -64,6 +66,28 @@ final class AmqpEncodingsTest {
                             .as(value)
                             .containsSequence(hex("a30178" + value))
                             .containsSequence(hex("a10178" + value));
+                }
+            }
+        }
+    }
+
+    @Test
+    void wrongSizeOfThePropertiesOrAHighPriorityDoesNotDamageALargeMessage() throws Exception {
+        var heads = List.of("005374c10d02a1017841", "005374c10102a1017841", "005370c004024150c8");
+        var body = body(200_000);
+        try (var engine = TestEngine.inMemory(home)) {
+            PoisonMessageTest.sendAccepted(
+                    engine,
+                    "orders",
+                    heads.stream().map(head -> join(hex(head), body)).toList());
+
+            engine.restart();
+
+            try (var client = new AmqpClient(engine);
+                    var receiver = client.connection().openReceiver("orders")) {
+                for (var i = 0; i < heads.size(); i++) {
+                    assertThat(receiver.receive(20, SECONDS).<byte[]>message().body())
+                            .hasSize(200_000);
                 }
             }
         }
@@ -112,7 +136,10 @@ final class AmqpEncodingsTest {
 
     /** The broker makes such a message durable, and so encodes it again. */
     private static byte[] nonDurable(String value, int bodyBytes) {
-        var body = ByteBuffer.allocate(8 + bodyBytes).put(hex("005375b0")).putInt(bodyBytes);
-        return join(mapSection(ANNOTATIONS, hex(value)), mapSection(PROPERTIES, hex(value)), body.array());
+        return join(mapSection(ANNOTATIONS, hex(value)), mapSection(PROPERTIES, hex(value)), body(bodyBytes));
+    }
+
+    private static byte[] body(int bytes) {
+        return ByteBuffer.allocate(8 + bytes).put(hex("005375b0")).putInt(bytes).array();
     }
 }

@@ -31,9 +31,12 @@ import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.apache.activemq.artemis.jms.client.ActiveMQMessage;
+import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.apache.qpid.protonj2.client.DeliveryState;
 import org.apache.qpid.protonj2.client.Message;
 import org.junit.jupiter.api.Tag;
@@ -149,6 +152,22 @@ final class QuarantineTest {
     }
 
     @Test
+    void filterMatchesNoUnreadableMessageThatIsStillOnItsPage() throws Exception {
+        try (var engine = TestEngine.paging(home)) {
+            engine.create(FOR_LARGE);
+            engine.send("readable");
+            sendMarked(engine, Duration.ZERO);
+            engine.gate().pause(true);
+            engine.restart(() -> editFiles(true));
+
+            assertThat(engine.gate().deleteMatchingReferences(FilterImpl.createFilter("x IS NULL")))
+                    .isOne();
+            assertThat(engine.gate().moveReferences(null, SimpleString.of("DLQ"), null))
+                    .isZero();
+        }
+    }
+
+    @Test
     void delayedMessagesReachTheQuarantineOfTheirQueue() throws Exception {
         var clock = new OffsetClock(InstantSource.system());
         try (var engine = TestEngine.withClock(clock, home)) {
@@ -249,14 +268,21 @@ final class QuarantineTest {
     }
 
     @Test
-    void largeCoreMessageLoadsWhateverItsOriginalIdIs() throws Exception {
+    void largeCoreMessageLoadsWhateverItsOriginalIdAndPriorityAre() throws Exception {
         try (var engine = TestEngine.inMemory(home)) {
             engine.create(FOR_LARGE);
             try (var connection = engine.core()) {
                 var session = connection.createSession();
                 var message = session.createTextMessage(LARGE);
                 message.setStringProperty("_AMQ_ORIG_MESSAGE_ID", "no number");
-                session.createProducer(session.createQueue(ORDERS)).send(message);
+                var core = ((ActiveMQMessage) message)
+                        .getCoreMessage()
+                        .setPriority((byte) 10)
+                        .setDurable(true);
+                ((ActiveMQSession) session)
+                        .getCoreSession()
+                        .createProducer(ORDERS)
+                        .send(core);
             }
 
             engine.restart();

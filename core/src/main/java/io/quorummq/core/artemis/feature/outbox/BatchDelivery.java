@@ -105,9 +105,7 @@ final class BatchDelivery {
                 EncodedMessage.discard(message);
                 throw e;
             }
-            // No filter can tell whether an unreadable message was meant for its queue.
-            if (isDropped
-                    && (envelope.isDeadLetter() || MessageProbe.faultOf(message).isPresent())) {
+            if (isDropped && envelope.isDeadLetter()) {
                 throw NotStoredException.permanent("no queue of the address accepts the message");
             }
         } catch (NotStoredException e) {
@@ -185,6 +183,10 @@ final class BatchDelivery {
     private boolean store(Envelope envelope, DestinationResolver.Destination destination, Message message)
             throws Exception {
         var address = destination.address();
+        if (MessageProbe.faultOf(message).isPresent() && hasFilter(address)) {
+            throw NotStoredException.permanent(
+                    "the message cannot be read, so the filters of the address cannot be applied");
+        }
         var id = envelope.deduplicates() ? message.getDuplicateIDBytes() : null;
         if (id != null && isDuplicate(address, id)) {
             EncodedMessage.discard(message);
@@ -209,6 +211,11 @@ final class BatchDelivery {
             repeatedSends.claimOnCommit(tx, address, id);
         }
         return isStored;
+    }
+
+    private boolean hasFilter(SimpleString address) throws Exception {
+        var bindings = server.getPostOffice().getBindingsForAddress(CompositeAddress.extractAddressName(address));
+        return bindings.getBindings().stream().anyMatch(binding -> binding.getFilter() != null);
     }
 
     private boolean isDuplicate(SimpleString address, byte[] id) throws NotStoredException {

@@ -15,6 +15,7 @@ import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.UnknownDescribedType;
 import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
 import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
+import org.apache.qpid.proton.amqp.messaging.Footer;
 import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Properties;
@@ -54,6 +55,7 @@ public final class AmqpDecoder extends DecoderImpl {
     private final Map<Object, DefinedType<?>> definedTypes = new HashMap<>();
     private final EncoderImpl encoder = new EncoderImpl(this);
     private long impliedValues;
+    private boolean needsOwnBytes;
 
     /** Where a value is, which determines how its described values and arrays are represented. */
     private enum Place {
@@ -61,6 +63,8 @@ public final class AmqpDecoder extends DecoderImpl {
         FRAME,
         /** Artemis may encode the value again, so it is an {@link EncodedValue} if Proton would change it. */
         METADATA,
+        /** The value is one of those, other than a list or map, or a part of one. */
+        WITHIN_METADATA,
         BODY
     }
 
@@ -103,11 +107,10 @@ public final class AmqpDecoder extends DecoderImpl {
         var in = getBuffer();
         var start = in.position();
         var code = in.get(start);
-        if (place == Place.METADATA && !isKeptByProton(start)) {
-            return new EncodedValue(value(Place.BODY, depth), bytesSince(start));
-        }
-        if (place == Place.METADATA && (code == EncodingCodes.STR8 || code == EncodingCodes.STR32)) {
-            return text(start);
+        if (place == Place.METADATA && !isListOrMap(code)) {
+            needsOwnBytes = !isKeptByProton(start);
+            var decoded = value(Place.WITHIN_METADATA, depth);
+            return needsOwnBytes ? new EncodedValue(decoded, bytesSince(start)) : decoded;
         }
         if (code != EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
             return content(code, primitiveType(), place, depth);
@@ -117,13 +120,16 @@ public final class AmqpDecoder extends DecoderImpl {
     }
 
     /** Some clients send strings that are not valid UTF-8, and receive them too. */
-    private Object text(int start) {
-        var in = getBuffer();
-        var bytes = new byte[available(number(in.get()))];
-        in.get(bytes);
+    private String lenientText(byte code) {
+        var bytes = new byte[available(number(code))];
+        getBuffer().get(bytes);
         var text = new String(bytes, UTF_8);
-        var isValid = text.indexOf(REPLACEMENT_CHARACTER) < 0 || Arrays.equals(text.getBytes(UTF_8), bytes);
-        return isValid ? text : new EncodedValue(text, bytesSince(start));
+        needsOwnBytes |= text.indexOf(REPLACEMENT_CHARACTER) >= 0 && !Arrays.equals(text.getBytes(UTF_8), bytes);
+        return text;
+    }
+
+    private static boolean isListOrMap(byte code) {
+        return category(code) == FIRST_COMPOUND || category(code) == FIRST_COMPOUND + 1;
     }
 
     private byte[] bytesSince(int start) {
@@ -139,7 +145,7 @@ public final class AmqpDecoder extends DecoderImpl {
         return (int) bytes;
     }
 
-    /** Returns whether Proton can represent and encode the value at a position, apart from its elements in a list or map. */
+    /** Returns whether Proton can represent and encode the value at a position. */
     private boolean isKeptByProton(int position) {
         var in = getBuffer();
         return switch (in.get(position)) {
@@ -172,6 +178,8 @@ public final class AmqpDecoder extends DecoderImpl {
             case EncodingCodes.MAP8, EncodingCodes.MAP32 -> map(count(code), place, deeper(depth));
             case EncodingCodes.ARRAY8, EncodingCodes.ARRAY32 -> array(count(code), place, deeper(depth));
             case EncodingCodes.CHAR -> character(getBuffer().getInt());
+            case EncodingCodes.STR8, EncodingCodes.STR32 ->
+                place == Place.WITHIN_METADATA ? lenientText(code) : type.readValue();
             default -> type.readValue();
         };
     }
@@ -243,15 +251,23 @@ public final class AmqpDecoder extends DecoderImpl {
         return type == null ? new UnknownDescribedType(descriptor, value) : type.create(value);
     }
 
-    /** Skips a value by its size, so that a fault inside a section does not hide the following ones. */
-    private void skip() {
+    /**
+     * Skips a value.
+     *
+     * @param followsCounts whether to end where decoding would, rather than where the size says
+     */
+    private void skip(boolean followsCounts) {
         var in = getBuffer();
-        for (var values = 1; values > 0; values--) {
+        for (var values = 1L; values > 0; values--) {
             var code = in.get();
             if (code == EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
                 values += 2;
             } else if (category(code) < ZERO_WIDTH) {
                 throw unknownCode();
+            } else if (followsCounts && isListOrMap(code)) {
+                values += count(code);
+            } else if (followsCounts && category(code) > FIRST_COMPOUND) {
+                array(count(code), Place.WITHIN_METADATA, 0);
             } else if (category(code) > ZERO_WIDTH) {
                 var bytes =
                         category(code) >= FIRST_VARIABLE_WIDTH ? number(code) : 1L << (category(code) - ZERO_WIDTH - 1);
@@ -300,7 +316,7 @@ public final class AmqpDecoder extends DecoderImpl {
 
         @Override
         public void skipValue() {
-            skip();
+            skip(false);
         }
 
         @Override
@@ -328,7 +344,7 @@ public final class AmqpDecoder extends DecoderImpl {
             this.constructor = constructor;
             this.keyType = KEY_TYPES.get(type);
             this.fieldsMax = FIELDS_MAX.getOrDefault(type, Integer.MAX_VALUE);
-            if (keyType != null || type == Properties.class) {
+            if (keyType != null || type == Properties.class || type == Footer.class) {
                 this.place = Place.METADATA;
             } else {
                 this.place = FrameBody.class.isAssignableFrom(type) ? Place.FRAME : Place.BODY;
@@ -338,6 +354,18 @@ public final class AmqpDecoder extends DecoderImpl {
         @Override
         public T readValue() {
             return create(value(place, 0));
+        }
+
+        /** Artemis finds the body by skipping the application properties, and must find it even if they are malformed. */
+        @Override
+        public void skipValue() {
+            var start = getBuffer().position();
+            try {
+                skip(place == Place.METADATA);
+            } catch (RuntimeException e) {
+                getBuffer().position(start);
+                skip(false);
+            }
         }
 
         T create(@Nullable Object content) {
@@ -359,15 +387,13 @@ public final class AmqpDecoder extends DecoderImpl {
             }
         }
 
-        /** Some clients name properties with symbols, although the specification requires strings. */
+        /** Some clients name properties with symbols or numbers, although the specification requires strings. */
         private Map<?, ?> withStringKeys(Map<?, ?> map) {
+            if (keyType != String.class) {
+                throw malformed("has a key that is not a symbol");
+            }
             var renamed = new LinkedHashMap<String, @Nullable Object>();
-            map.forEach((key, value) -> {
-                if (keyType != String.class || !(key instanceof CharSequence)) {
-                    throw malformed("has a key that is not a " + (keyType == String.class ? "string" : "symbol"));
-                }
-                renamed.put(key.toString(), value);
-            });
+            map.forEach((key, value) -> renamed.put(String.valueOf(key), value));
             return renamed;
         }
 

@@ -4,11 +4,12 @@ package io.quorummq.core.artemis.message.unreadable;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
+import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.thread.FutureFailure;
-import java.io.IOException;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -35,9 +36,15 @@ public final class MessageProbe implements ActiveMQServerMessagePlugin {
             return Optional.empty();
         } catch (RuntimeException | StackOverflowError e) {
             // The storage has reported a failure to read the file of a large message, and another replica repairs it.
-            var isOfDisk = e.getCause() instanceof ActiveMQException || e.getCause() instanceof IOException;
+            var isOfDisk = message.isLargeMessage() && e.getCause() instanceof ActiveMQException;
             return isOfDisk ? Optional.empty() : Optional.of(describe(e));
         }
+    }
+
+    /** Returns a filter for Artemis' operations that read pages by themselves, to which a placeholder would look empty. */
+    public static Filter readable(@Nullable Filter filter) {
+        return new PredicateMessageFilter(
+                message -> faultOf(message).isEmpty() && (filter == null || filter.match(message)));
     }
 
     /** Decodes what Artemis would decode at a later time, when it could not handle a failure. */

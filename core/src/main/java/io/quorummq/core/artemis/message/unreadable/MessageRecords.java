@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.unreadable;
 
+import io.quorummq.core.artemis.message.PriorityLimit;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -8,6 +9,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.message.impl.CoreMessagePersister;
 import org.apache.activemq.artemis.core.persistence.CoreMessageObjectPools;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
@@ -64,6 +66,7 @@ public final class MessageRecords {
         try {
             var message = decoder.get();
             MessageProbe.decodeHeader(message);
+            PriorityLimit.applyTo(message);
             return message;
         } catch (RuntimeException | StackOverflowError e) {
             record.readerIndex(start);
@@ -98,7 +101,16 @@ public final class MessageRecords {
                             "failed to copy the body of large message " + message.getMessageID()));
         }
         if (message.isLargeMessage()) {
-            return MessageCopier.copy(message, id);
+            var copy = MessageCopier.copy(message, id);
+            UnreadableContent.of(message).ifPresent(content -> {
+                var header = decodeLargeCore(ActiveMQBuffers.wrappedBuffer(content.bytes()), storage)
+                        .toMessage();
+                if (UnreadableContent.of(header).isEmpty()) {
+                    ((CoreMessage) copy)
+                            .moveHeadersAndProperties(header.setMessageID(id).setDurable(copy.isDurable()));
+                }
+            });
+            return copy;
         }
         var record = ActiveMQBuffers.dynamicBuffer(message.getPersister().getEncodeSize(message));
         message.getPersister().encode(record, message);

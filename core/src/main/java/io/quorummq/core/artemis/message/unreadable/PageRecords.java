@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.unreadable;
 
+import io.quorummq.core.artemis.message.PriorityLimit;
 import java.util.Arrays;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
@@ -20,6 +21,7 @@ public final class PageRecords {
             var message = new PagedMessageImpl(record.readableBytes(), storage);
             message.decode(record);
             message.initMessage(storage);
+            PriorityLimit.applyTo(message.getMessage());
             return message;
         } catch (RuntimeException e) {
             record.readerIndex(0);

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.message.unreadable;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorummq.core.artemis.message.convert.InternalProperties;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.Message;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnreadableContent {
     /** The property in which the placeholder of a large core message has the encoded header. */
-    private static final SimpleString HEADER = SimpleString.of("QMQ_UNREADABLE_HEADER");
+    private static final SimpleString HEADER = SimpleString.of(InternalProperties.PREFIX + "UNREADABLE_HEADER");
 
     private final byte[] bytes;
     private final String reason;

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message;
+
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+
+/** Keeps the priority of every message between 0 and 9. Artemis accepts others, and then fails to add the message to its queue. */
+public final class PriorityLimit implements ActiveMQServerMessagePlugin {
+    /** Corrects a message that was sent or loaded. */
+    public static void applyTo(Message message) {
+        var priority = message.getPriority();
+        var limited = (byte) Math.max(0, Math.min(priority, AMQPMessage.MAX_MESSAGE_PRIORITY));
+        if (priority != limited) {
+            // AMQP's priority is unsigned, and its setter limits only the value that queues use.
+            message.setPriority(message instanceof AMQPMessage ? priority : limited);
+        }
+    }
+
+    @Override
+    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+        applyTo(message);
+    }
+}

@@ -71,6 +71,8 @@ final class MonitoringIT {
 
         assertThat(rules)
                 .isNotEmpty()
+                // A healthy node has no series with the labels of this rule. MetricsTest checks them.
+                .filteredOn(rule -> !rule.text("expr").contains("quorummq_queue_unreadable_items"))
                 .flatMap(rule -> exported.findUnknown(rule.text("expr"), rule.text("annotations")))
                 .isEmpty();
     }

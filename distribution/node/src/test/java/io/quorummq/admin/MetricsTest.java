@@ -22,6 +22,8 @@ import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.TimingStatistics;
 import io.quorummq.core.queue.TimingStatistics.LatenessCount;
 import io.quorummq.core.queue.TimingStatistics.LeaseStatistics;
+import io.quorummq.core.queue.UnreadableKind;
+import io.quorummq.core.queue.UnreadableStatus;
 import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
@@ -84,6 +86,18 @@ final class MetricsTest {
 
         active = Optional.empty();
         assertThat(lines("quorummq_other")).isEmpty();
+    }
+
+    @Test
+    void unreadableItemsAreAllCountedButNamedOnlyForVisibleQueues() {
+        active = Optional.of(new FixedMetricsBroker(figures(Optional.empty(), 1)));
+
+        assertThat(lines("quorummq_unreadable")).contains("quorummq_unreadable_items{kind=\"message\"} 5.0");
+        assertThat(lines("quorummq_queue_unreadable"))
+                .containsExactly(
+                        "quorummq_queue_unreadable_items{id=\"17\",kind=\"message\",queue=\"reader.all\"} 2.0");
+        active = Optional.empty();
+        assertThat(metrics.scrape()).doesNotContain("unreadable");
     }
 
     @Test
@@ -182,6 +196,13 @@ final class MetricsTest {
         @Override
         public List<QueueRecord> queues() {
             return List.of();
+        }
+
+        @Override
+        public List<UnreadableStatus> unreadableItems() {
+            return List.of(
+                    new UnreadableStatus(UnreadableKind.MESSAGE, "reader.all", 2, List.of("17", "18"), "bad"),
+                    new UnreadableStatus(UnreadableKind.MESSAGE, "acme.orders", 3, List.of("19"), "bad"));
         }
 
         @Override

@@ -157,10 +157,7 @@ final class NodeAssembly {
                 peers);
         balancer = new LeaderBalancer(
                 self, shards, layout, reports::status, node.settings().leaderBalanceDelay(), System::nanoTime);
-        levels = new FeatureLevelMonitor(
-                metadata.level(),
-                () -> metadata.levelRaiser(shards),
-                () -> status.collectorOf(first).collect());
+        levels = new FeatureLevelMonitor(metadata.level(), () -> metadata.levelRaiser(shards), reports::status);
         backups = new BackupHandler(cluster, shards, layout, peers, node.wall(), node.threads(), backupProgress);
         scheduledBackups =
                 new NodeBackups(node, metadata, shards, shared.ports().router(), backups, backupProgress, shipper);

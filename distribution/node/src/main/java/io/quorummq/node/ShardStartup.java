@@ -44,13 +44,13 @@ record ShardStartup(
 
     private void startAlone() throws IOException, InterruptedException {
         awaitServing(shards.metadata());
-        levels.check();
         management.dataReplicas().open();
         for (var shard : shards.dataShards()) {
             if (shard.isSingleMember()) {
                 awaitServing(shard);
             }
         }
+        levels.checkAndWait();
         router.update();
     }
 

@@ -62,8 +62,11 @@ final class ClusterReportPrinter {
         var levels = status.levels();
         var inForce = levels.inForce();
         // A replica without contact to a leader may have missed an increase of the feature level.
-        if (!status.hasLeader()) {
+        if (status.shards().get(0).leader() == null) {
             return "not known while nobody leads";
+        }
+        if (!status.awaitedShards().isEmpty()) {
+            return "still possible to a version of level " + inForce + ", until every shard serves";
         }
         if (levels.highestCommonLevel() > inForce) {
             return "too late, every node is upgraded and new formats are about to be written";

@@ -132,6 +132,20 @@ final class ClusterCommandTest {
     }
 
     @Test
+    void downgradeIsPossibleWhileAShardDoesNotServe() {
+        var shards = List.of(
+                new ShardStatus("0", "n1", 7, List.of(replica("n1", "leader", 0))),
+                new ShardStatus("1", null, 7, List.of(replica("n1", "follower", 0))));
+        nodes.at(
+                N1,
+                request -> JsonCodec.bytes(new ClusterStatus("c", shards, List.of(), 1).withAwaitedShardWarnings()));
+
+        run("cluster", "status");
+
+        assertThat(out.toString()).contains("going back: still possible", "stays at 1 until shard 1 serves");
+    }
+
+    @Test
     void statusWithJsonPrintsClusterResponse() {
         nodes.at(N1, request -> status(replica("n1", "leader", 0)));
 

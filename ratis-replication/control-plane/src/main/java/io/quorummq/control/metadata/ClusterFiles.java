@@ -28,7 +28,7 @@ public final class ClusterFiles {
     public static final FileName REVISION = new FileName("cluster/revision");
 
     /** The configuration record of the most recent leader. */
-    static final FileName CONFIGURATION = new FileName("cluster/configuration");
+    public static final FileName CONFIGURATION = new FileName("cluster/configuration");
 
     /** The console sessions. Earlier versions replicate this file but never read it. */
     public static final FileName SESSIONS = new FileName("cluster/sessions");

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages the cluster's feature level, the version of the data formats that all nodes can read, while this node is the
- * leader. It raises the level as soon as every node supports a higher one, and warns about nodes that are too old for
- * the current level.
+ * leader. It raises the level as soon as every node supports a higher one and every shard serves, so that an
+ * upgrade that cannot load a shard can be rolled back. It also warns about nodes that are too old for the current level.
  */
 public final class FeatureLevelMonitor implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelMonitor.class);
@@ -33,7 +33,7 @@ public final class FeatureLevelMonitor implements NodeService {
      * Creates the monitor.
      *
      * @param leading supplies a function that raises the level; empty while this node is not the leader
-     * @param status queries the status of every node
+     * @param status queries the status of every replica of every shard
      */
     public FeatureLevelMonitor(
             ReplicatedFeatureLevel level,
@@ -47,6 +47,12 @@ public final class FeatureLevelMonitor implements NodeService {
     @Override
     public List<PeriodicTask> periodicTasks() {
         return List.of(new PeriodicTask("check feature level", this::check));
+    }
+
+    /** Works like {@link #check}, and waits for the outcome. Must be called before the periodic tasks start. */
+    public void checkAndWait() {
+        check();
+        asked.join();
     }
 
     /** Checks whether the level can be raised. */
@@ -74,7 +80,7 @@ public final class FeatureLevelMonitor implements NodeService {
         var levels = now.levels();
         logIfChanged(levels.incompatibilityWarning());
         var possible = levels.highestCommonLevel();
-        if (level.allows(possible)) {
+        if (level.allows(possible) || !now.awaitedShards().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         return raise.apply(possible)

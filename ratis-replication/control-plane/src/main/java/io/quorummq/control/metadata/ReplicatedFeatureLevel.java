@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster's feature level, which defines what every potential leader can read. Code must check {@link #allows}
  * before it stores, or sends to other nodes, data that earlier versions cannot read. The level is raised once every
- * node supports a higher one, and it is never lowered.
+ * node supports a higher one and every shard serves, and it is never lowered.
  */
 public final class ReplicatedFeatureLevel implements FeatureLevel {
     /**
      * The highest level that this version supports. Increment it whenever a version writes data that the previous
      * version cannot read. A downgrade remains possible as long as no such data is written.
      */
-    public static final int OWN = OUTBOX_CONTROL;
+    public static final int OWN = AMQP_DESCRIPTORS;
 
     private final ClusterFiles files;
     private final int able;

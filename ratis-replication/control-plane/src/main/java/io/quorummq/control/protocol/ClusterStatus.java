@@ -60,6 +60,13 @@ public record ClusterStatus(
             return new ShardStatus(shard, leader, term, replicas, count);
         }
 
+        /** Returns whether a leader reports that its engine has loaded the shard. */
+        boolean serves() {
+            return replicas.stream()
+                    .anyMatch(one -> one.role().equals(ReplicaStatus.LEADER)
+                            && !one.state().contains(ReplicaStatus.OPENING));
+        }
+
         public Optional<ReplicaStatus> replica(String label) {
             return replicas.stream().filter(one -> one.id().equals(label)).findFirst();
         }
@@ -202,6 +209,25 @@ public record ClusterStatus(
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     List<String> heldBackBy() {
         return levels().heldBackBy();
+    }
+
+    /** Returns the shards that keep the feature level from rising although every node supports a higher one. */
+    public List<String> awaitedShards() {
+        return levels().highestCommonLevel() > level
+                ? shards.stream()
+                        .filter(shard -> !shard.serves())
+                        .map(ShardStatus::shard)
+                        .toList()
+                : List.of();
+    }
+
+    /** Returns a copy with a warning for each of the {@link #awaitedShards}. */
+    public ClusterStatus withAwaitedShardWarnings() {
+        var added = awaitedShards().stream()
+                .map(shard -> "the feature level stays at " + level + " until shard " + shard
+                        + " serves under the new version: if it does not start, see the logs of its nodes");
+        return new ClusterStatus(
+                cluster, shards, Stream.concat(warnings.stream(), added).toList(), level, standby);
     }
 
     /** Returns whether every shard has a leader. */

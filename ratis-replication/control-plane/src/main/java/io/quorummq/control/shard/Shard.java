@@ -372,10 +372,12 @@ public final class Shard implements AutoCloseable {
 
     /** Returns the state to report while this node is the leader but is not serving yet. */
     public Optional<String> activationState() {
-        return Optional.of(ReplicaStatus.OPENING)
-                .filter(opening -> isLeader()
-                        && serving().isEmpty()
-                        && leaderBroker.sealed().isEmpty());
+        return Optional.of(ReplicaStatus.OPENING).filter(opening -> isLeader() && !isActivated());
+    }
+
+    /** Returns whether this node has finished becoming the leader. */
+    public boolean isActivated() {
+        return serving().isPresent() || leaderBroker.sealed().isPresent();
     }
 
     /** Returns a description of the known corruption in this replica, if any. */

@@ -95,11 +95,12 @@ public final class ClusterReports implements NodeService {
             rest.forEach(
                     shard -> all.add(shard.withTenants(now.tenantsOn(all.size()).size())));
             return new ClusterStatus(
-                    first.cluster(),
-                    all,
-                    first.warnings(),
-                    first.level(),
-                    standby.get().orElse(null));
+                            first.cluster(),
+                            all,
+                            first.warnings(),
+                            first.level(),
+                            standby.get().orElse(null))
+                    .withAwaitedShardWarnings();
         });
     }
 

@@ -11,8 +11,8 @@ import io.quorummq.replication.consensus.GroupMember;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.RaftStatus;
 import io.quorummq.replication.identity.Member;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +87,7 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
                 leader.orElse(null),
                 status.term(),
                 level.current(),
-                replica(uuid, role(now.get(), status), status, state(now.get(), leader)),
+                replica(uuid, role(now.get(), status), status, state(now.get(), status, leader)),
                 others(members),
                 entryBytes,
                 warnings.get());
@@ -102,8 +102,12 @@ public final class LocalStatusProvider implements Supplier<ClusterStatusCollecto
         };
     }
 
-    private String state(GroupMember member, Optional<String> leader) {
-        var words = new ArrayList<>(troubles.get());
+    private String state(GroupMember member, RaftStatus status, Optional<String> leader) {
+        var words = new LinkedHashSet<>(troubles.get());
+        // A leader whose engine failed to start may have stepped down since its role was read.
+        if (status.leads() && !shard.isActivated()) {
+            words.add(ReplicaStatus.OPENING);
+        }
         if (member.isReceivingSnapshot()) {
             words.add("takes files from another node");
         }

@@ -39,6 +39,7 @@ final class FeatureLevelMonitorTest {
     private ReplicatedFeatureLevel level;
     private List<Integer> nodes = List.of();
     private int questions;
+    private List<ReplicaStatus> dataShard = replica(ReplicaStatus.LEADER, "ok", NEW);
 
     @BeforeEach
     void open() throws IOException {
@@ -79,6 +80,23 @@ final class FeatureLevelMonitorTest {
         files.sync();
         assertThat(level.allows(NEW)).isTrue();
         assertThat(level.allows(NEW + 1)).isFalse();
+    }
+
+    @Test
+    void levelStaysWhileAShardDoesNotServeUnderTheNewVersion() throws IOException {
+        beginWithOldFiles();
+        nodes = List.of(NEW);
+        var files = leader("n1");
+
+        for (var held : List.of(
+                List.<ReplicaStatus>of(),
+                replica(ReplicaStatus.FOLLOWER, "ok", NEW),
+                replica(ReplicaStatus.LEADER, ReplicaStatus.OPENING, NEW),
+                replica(ReplicaStatus.LEADER, "ok", 1))) {
+            dataShard = held;
+            watch("n1", Optional.of(files)).checkAndWait();
+            assertThat(level.allows(NEW)).as("%s", held).isFalse();
+        }
     }
 
     @Test
@@ -166,9 +184,17 @@ final class FeatureLevelMonitorTest {
         var replicas = new ArrayList<ReplicaStatus>();
         for (var able : nodes) {
             var label = "n" + (replicas.size() + 1);
-            replicas.add(new ReplicaStatus(label, "u", "h:1", ReplicaStatus.FOLLOWER, 5, 5, 0, 0, 0.0, "ok", able));
+            var role = replicas.isEmpty() ? ReplicaStatus.LEADER : ReplicaStatus.FOLLOWER;
+            replicas.add(new ReplicaStatus(label, "u", "h:1", role, 5, 5, 0, 0, 0.0, "ok", able));
         }
-        return CompletableFuture.completedFuture(
-                new ClusterStatus("c", List.of(new ShardStatus("0", "n1", 3, replicas)), List.of(), level.current()));
+        return CompletableFuture.completedFuture(new ClusterStatus(
+                "c",
+                List.of(new ShardStatus("0", "n1", 3, replicas), new ShardStatus("1", "n1", 3, dataShard)),
+                List.of(),
+                level.current()));
+    }
+
+    private static List<ReplicaStatus> replica(String role, String state, int able) {
+        return List.of(new ReplicaStatus("n1", "u", "h:2", role, 5, 5, 0, 0, 0.0, state, able));
     }
 }

@@ -4,6 +4,7 @@ package io.quorummq.control.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.control.layout.Layout;
+import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.ConfigApplyRequest;
 import io.quorummq.control.protocol.AdminRequests.DrainRequest;
@@ -40,6 +41,34 @@ class ScriptedHistoriesTest {
         hanging.scheduler.pause(LIMIT);
 
         assertThat(completed(loop, applied).faults()).isEmpty();
+    }
+
+    @Test
+    void featureLevelWaitsForAShardThatTheNewVersionCannotLoad() {
+        var loop = new EventLoop(1);
+        var cluster = new SimulatedCluster(loop);
+        cluster.nodes.forEach(SimulatedNode::start);
+        loop.runFor(LIMIT);
+        completed(loop, leaderOf(cluster, 0).shards.execute(0, Call.of(AdminCommands.SHARD_ADD)));
+        loop.runFor(LIMIT);
+
+        cluster.nodes.forEach(SimulatedNode::crash);
+        cluster.isUpgraded = true;
+        cluster.unloadableShards.add(1);
+        cluster.nodes.forEach(SimulatedNode::start);
+        loop.runFor(LIMIT);
+
+        var status = AdminCommands.status(false);
+        assertThat(completed(loop, leaderOf(cluster, 0).shards.execute(0, status))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("stays at 1 until shard 1 serves");
+        cluster.unloadableShards.clear();
+        loop.runFor(LIMIT);
+        assertThat(completed(loop, leaderOf(cluster, 0).shards.execute(0, status))
+                        .level())
+                .isEqualTo(ReplicatedFeatureLevel.OWN);
     }
 
     @Test

@@ -3,14 +3,23 @@ package io.quorummq.control.simulation;
 
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.PlacementPolicy;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** The nodes, the network and the Raft groups of one history. */
 final class SimulatedCluster {
     final EventLoop loop;
+
+    /** The shards whose engines fail to start. */
+    final Set<Integer> unloadableShards = new HashSet<>();
+
+    /** Whether the nodes try to raise the stored feature level. */
+    boolean isUpgraded;
+
     final List<SimulatedNode> nodes;
     final SimulatedNetwork network;
     final SafetyChecker checker;

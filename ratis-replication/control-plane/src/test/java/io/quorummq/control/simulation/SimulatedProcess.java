@@ -11,7 +11,10 @@ import io.quorummq.control.leadership.FirstElection;
 import io.quorummq.control.leadership.LeaderBalancer;
 import io.quorummq.control.leadership.LeaderDirectory;
 import io.quorummq.control.leadership.TransferHandler;
+import io.quorummq.control.metadata.BrokerConfigFingerprint;
 import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.metadata.FeatureLevelMonitor;
+import io.quorummq.control.metadata.LastLeaderRecord;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.outbox.OutboxCommandHandler;
 import io.quorummq.control.placement.MoveExecutor;
@@ -56,6 +59,7 @@ import io.quorummq.replication.peer.PeerServiceRegistry;
 import io.quorummq.replication.snapshot.DiskSpace;
 import io.quorummq.replication.store.StoreSettings;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,6 +67,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /** One run of a node: the real services of the control plane, connected as {@code NodeAssembly} connects them. */
 final class SimulatedProcess {
@@ -192,7 +197,22 @@ final class SimulatedProcess {
                         scheduler),
                 new ShardCommandHandler(shards, layout, level, newShardCheck, placement, propagation, balancer),
                 splitCommands,
+                new FeatureLevelMonitor(
+                        new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN),
+                        this::levelRaiser,
+                        reports::status),
                 reports);
+    }
+
+    private Optional<IntFunction<CompletableFuture<Void>>> levelRaiser() {
+        return first.shard.serving().filter(leader -> cluster.isUpgraded).map(leader -> level -> {
+            var record = new LastLeaderRecord(node.label(), new BrokerConfigFingerprint("", 0), level);
+            try {
+                return leader.files().replace(ClusterFiles.CONFIGURATION, StandardCharsets.UTF_8.encode(record.text()));
+            } catch (IOException fenced) {
+                return CompletableFuture.failedFuture(fenced);
+            }
+        });
     }
 
     private DataReplicas dataReplicas() {
@@ -304,6 +324,9 @@ final class SimulatedProcess {
         }
 
         private ShardEngine engine(LeaderFiles leader) throws Exception {
+            if (cluster.unloadableShards.contains(shard.number())) {
+                throw new IOException("this version cannot load shard " + shard.number());
+            }
             if (shard.number() == 0 && leader.find(ClusterFiles.LAYOUT).isEmpty()) {
                 scheduler.await(layout.update(leader, cluster::initialLayout), Duration.ofMinutes(1));
             }

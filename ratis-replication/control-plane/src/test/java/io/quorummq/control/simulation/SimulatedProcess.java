@@ -325,6 +325,7 @@ final class SimulatedProcess {
 
         private ShardEngine engine(LeaderFiles leader) throws Exception {
             if (cluster.unloadableShards.contains(shard.number())) {
+                leader.fence("the engine failed to start");
                 throw new IOException("this version cannot load shard " + shard.number());
             }
             if (shard.number() == 0 && leader.find(ClusterFiles.LAYOUT).isEmpty()) {

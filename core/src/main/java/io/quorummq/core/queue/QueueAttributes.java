@@ -164,7 +164,7 @@ public record QueueAttributes(
                 optional);
     }
 
-    QueueAttributes withRewind(Duration value) {
+    public QueueAttributes withRewind(Duration value) {
         return new QueueAttributes(
                 maxMessages,
                 pollingWait,

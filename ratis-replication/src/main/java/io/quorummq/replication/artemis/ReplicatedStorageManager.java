@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
+import io.quorummq.core.artemis.storage.SettingsCheckingStorageManager;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
@@ -23,13 +24,12 @@ import org.apache.activemq.artemis.core.persistence.GroupingInfo;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.QueueBindingInfo;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
-import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageManager;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.files.FileStoreMonitor;
 import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
 
 /** An Artemis storage manager that keeps the journals and large messages in replicated files. */
-final class ReplicatedStorageManager extends JournalStorageManager {
+final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     static final String MESSAGES = "journal";
     static final String BINDINGS = "bindings";
     private static final String LARGE_MESSAGES = "large";
@@ -45,13 +45,7 @@ final class ReplicatedStorageManager extends JournalStorageManager {
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
 
     ReplicatedStorageManager(Storage.Engine engine, FencingErrorListener errors, File local) {
-        super(
-                engine.server().getConfiguration(),
-                engine.server().getCriticalAnalyzer(),
-                engine.server().getExecutorFactory(),
-                engine.server().getScheduledPool(),
-                engine.server().getIOExecutorFactory(),
-                errors);
+        super(engine, errors);
         this.local = local;
         this.firstId = Generation.ofIndex(errors.files().appliedIndex()).firstStorageId();
         // The page cache is still empty while the journal is loaded, so its share of the heap can be used.

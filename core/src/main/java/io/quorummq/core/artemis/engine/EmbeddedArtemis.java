@@ -166,6 +166,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return List.of(
                 limits,
                 tenants,
+                new DisabledRoutes(server, context.unreadableItems()),
                 new ConsumerTracker(
                         server,
                         tenants,
@@ -180,7 +181,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 lists,
                 new QueueAliases(server, queues),
                 new CaseConflicts(server, queues, context.level()),
-                new QueueRecords(server, queues, creationTimes),
+                new QueueRecords(server, queues, creationTimes, context.unreadableItems()),
                 delivery,
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
                 new LeaseLoader(queues),

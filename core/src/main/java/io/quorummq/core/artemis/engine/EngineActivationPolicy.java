@@ -64,7 +64,12 @@ final class EngineActivationPolicy extends PrimaryOnlyPolicy {
                 Configuration configuration,
                 ActiveMQServer parentServer) {
             WildcardIndex.install(postOffice, configuration.getWildcardConfiguration());
-            return new EngineJournalLoader(server, queueFactory, context, repeatedSends, defersQueues);
+            return new EngineJournalLoader(
+                    server,
+                    new StoredQueueFactory(queueFactory, context.part(DisabledRoutes.class)),
+                    context,
+                    repeatedSends,
+                    defersQueues);
         }
     }
 }

@@ -24,7 +24,6 @@ import org.apache.activemq.artemis.core.persistence.QueueBindingInfo;
 import org.apache.activemq.artemis.core.persistence.impl.journal.AddMessageRecord;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.QueueFactory;
 import org.apache.activemq.artemis.core.server.impl.PostOfficeJournalLoader;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -33,6 +32,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 final class EngineJournalLoader extends PostOfficeJournalLoader {
     private final ActiveMQServer server;
     private final EngineContext context;
+    private final StoredQueueFactory storedQueues;
     private final DeferredQueues deferred;
     private final boolean defersQueues;
     private final PageRecount recount;
@@ -43,7 +43,7 @@ final class EngineJournalLoader extends PostOfficeJournalLoader {
 
     EngineJournalLoader(
             ActiveMQServer server,
-            QueueFactory queueFactory,
+            StoredQueueFactory queueFactory,
             EngineContext context,
             DuplicateSendHandler repeatedSends,
             boolean defersQueues) {
@@ -58,6 +58,7 @@ final class EngineJournalLoader extends PostOfficeJournalLoader {
                 server.getConfiguration(),
                 new ConcurrentHashMap<>());
         this.server = server;
+        this.storedQueues = queueFactory;
         this.deferred = context.queues().deferred();
         this.defersQueues = defersQueues;
         this.recount = new PageRecount(server.getPagingManager(), server.getStorageManager());
@@ -82,6 +83,7 @@ final class EngineJournalLoader extends PostOfficeJournalLoader {
         var rules = new DeferralRules(server, stored);
         var immediate = new ArrayList<QueueBindingInfo>();
         for (var queue : stored) {
+            storedQueues.takeFilterOf(queue.getQueueConfiguration());
             var name = queue.getQueueConfiguration().getName();
             var address = addresses.get(name);
             if (defersQueues

@@ -18,6 +18,7 @@ import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
+import io.quorummq.core.artemis.message.selector.StoredFilter;
 import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.protocol.stomp.StompSubscriptions;
@@ -60,6 +61,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.config.BridgeConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
@@ -392,6 +394,9 @@ final class EngineServer extends TenantSessionServer {
         SelectorDepthLimit.check(queue.getFilterString());
         var updated = super.updateQueue(queue, forced);
         if (updated != null) {
+            if (!(updated.getFilter() instanceof StoredFilter)) {
+                disabledRoutes().forgetFilter(updated);
+            }
             context.part(TenantEngine.class).afterUpdateQueue(updated);
             if (updated instanceof GateQueue gate) {
                 // The update may have made it a queue whose stored CMQ attributes apply.
@@ -417,7 +422,31 @@ final class EngineServer extends TenantSessionServer {
             Arrays.stream(divert.getForwardingAddress().split(","))
                     .forEach(address -> deferredQueues().load(SimpleString.of(address.strip())));
         }
-        return context.part(ForeignAddressGuard.class).admits(divert) ? linear(super.deployDivert(divert)) : null;
+        return context.part(ForeignAddressGuard.class).admits(divert)
+                ? linear(disabledRoutes().deploy(divert, () -> super.deployDivert(divert)))
+                : null;
+    }
+
+    @Override
+    public void destroyDivert(SimpleString name, boolean deleteFromStorage) throws Exception {
+        if (!disabledRoutes().deleteDivert(name.toString())) {
+            super.destroyDivert(name, deleteFromStorage);
+        }
+    }
+
+    @Override
+    public boolean deployBridge(BridgeConfiguration bridge) throws Exception {
+        return disabledRoutes().deploy(bridge, () -> super.deployBridge(bridge));
+    }
+
+    @Override
+    public void destroyBridge(String name) throws Exception {
+        disabledRoutes().deleteBridge(name);
+        super.destroyBridge(name);
+    }
+
+    private DisabledRoutes disabledRoutes() {
+        return context.part(DisabledRoutes.class);
     }
 
     @Override
@@ -531,6 +560,7 @@ final class EngineServer extends TenantSessionServer {
     }
 
     private Storage.Engine engine() {
-        return new Storage.Engine(this, pageExecutorFactory, ioCriticalErrorListener, paging, context.level());
+        return new Storage.Engine(
+                this, pageExecutorFactory, ioCriticalErrorListener, paging, context.level(), context.unreadableItems());
     }
 }

@@ -11,13 +11,16 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The stored items that one engine cannot read, for the log, the cluster status and the metrics. It is not stored, so
- * each engine reports the items again. Its methods call no other code of the engine, and may be called under any lock.
+ * each engine reports the items again. It calls no other code of the engine under its own lock, so it may be
+ * called under any other.
  */
 public final class UnreadableItems {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadableItems.class);
@@ -59,16 +62,28 @@ public final class UnreadableItems {
         }
     }
 
-    /** Forgets an item that was deleted or has become readable. It need not have been reported. */
-    public synchronized void clear(UnreadableKind kind, String name, String id) {
+    /** Parses a record, or reports it and returns an empty result. The parser must not read from the disk. */
+    public <T> Optional<T> parse(String name, String id, Callable<T> parser) {
+        try {
+            return Optional.of(parser.call());
+        } catch (Exception e) {
+            report(UnreadableKind.RECORD, name, id, e.toString());
+            return Optional.empty();
+        }
+    }
+
+    /** Forgets an item that was deleted or has become readable. Returns whether it had been reported. */
+    public synchronized boolean clear(UnreadableKind kind, String name, String id) {
         var owner = new Owner(kind, name);
         var group = groups.get(owner);
-        if (group != null && group.ids().remove(id)) {
-            count--;
-            if (group.ids().isEmpty()) {
-                groups.remove(owner);
-            }
+        if (group == null || !group.ids().remove(id)) {
+            return false;
         }
+        count--;
+        if (group.ids().isEmpty()) {
+            groups.remove(owner);
+        }
+        return true;
     }
 
     /** Forgets all items of one kind of a queue or other object. */

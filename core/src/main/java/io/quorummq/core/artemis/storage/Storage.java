@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import java.io.File;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
@@ -42,5 +43,6 @@ public interface Storage {
             ExecutorFactory pageExecutors,
             IOCriticalErrorListener onCriticalError,
             PagingMemory paging,
-            FeatureLevel level) {}
+            FeatureLevel level,
+            UnreadableItems unreadableItems) {}
 }

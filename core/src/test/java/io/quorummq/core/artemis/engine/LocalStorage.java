@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.storage.SettingsCheckingStorageManager;
 import io.quorummq.core.artemis.storage.Storage;
 import java.io.File;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.io.nio.NIOSequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
-import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageManager;
 import org.apache.activemq.artemis.core.server.NodeManager;
 import org.apache.activemq.artemis.core.server.impl.FileLockNodeManager;
 
@@ -18,29 +18,22 @@ final class LocalStorage implements Storage {
     @Override
     public StorageManager storageManager(Engine engine) {
         var server = engine.server();
-        var journals =
-                new JournalStorageManager(
-                        server.getConfiguration(),
-                        server.getCriticalAnalyzer(),
-                        server.getExecutorFactory(),
-                        server.getScheduledPool(),
-                        server.getIOExecutorFactory(),
-                        engine.onCriticalError()) {
-                    /**
-                     * Commits synchronously, because Artemis' own journal would buffer the commit until something else
-                     * is synced.
-                     */
-                    @Override
-                    public void asyncCommit(long transaction) throws Exception {
-                        commit(transaction);
-                    }
+        var journals = new SettingsCheckingStorageManager(engine, engine.onCriticalError()) {
+            /**
+             * Commits synchronously, because Artemis' own journal would buffer the commit until something else
+             * is synced.
+             */
+            @Override
+            public void asyncCommit(long transaction) throws Exception {
+                commit(transaction);
+            }
 
-                    /** Returns when the commit is on disk, as every storage implementation must. */
-                    @Override
-                    public void commitBindings(long transaction) throws Exception {
-                        bindingsJournal.appendCommitRecord(transaction, true);
-                    }
-                };
+            /** Returns when the commit is on disk, as every storage implementation must. */
+            @Override
+            public void commitBindings(long transaction) throws Exception {
+                bindingsJournal.appendCommitRecord(transaction, true);
+            }
+        };
         server.getCriticalAnalyzer().add(journals);
         return journals;
     }

@@ -13,6 +13,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
@@ -26,7 +27,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -161,6 +167,58 @@ final class MqttSessionTest {
         assertThat(isAccepted(as(SENDER, clean(MQTT_3_1_1, "ownerless")))).isFalse();
         assertHasPendingMessage(as(OTHER, persistent(MQTT_3_1_1, "ownerless")), "ownerless");
         assertThat(isAccepted(persistent(MQTT_3_1_1, "ownerless"))).isFalse();
+    }
+
+    @Test
+    void unreadableRecordsDisableOnlyTheirOwnSessions() throws Exception {
+        subscribeAndDisconnect(persistent(MQTT_5, "intact"), "intact");
+        subscribeAndDisconnect(persistent(MQTT_5, "filters"), "filters");
+        var server = mqtt.engine.engine().server();
+        var storage = server.getStorageManager();
+        var filters = MQTTStateManager.serializeState(new MQTTSessionState("filters"), storage.generateID());
+        filters.getBodyBuffer().writerIndex(filters.getBodyBuffer().writerIndex() - 6);
+        MQTTUtil.sendMessageDirectlyToQueue(
+                storage, server.getPostOffice(), filters, server.locateQueue(MQTTUtil.MQTT_SESSION_STORE), null);
+        storeRecord(110, record -> record.writeString("truncated"));
+        storeRecord(110, record -> {
+            record.writeString("will");
+            record.writeString(SENDER.secretId());
+            List.of(3_600_000L, 0L, mqtt.clock.millis()).forEach(record::writeLong);
+            record.writeBoolean(true);
+        });
+        var packet = "quorummq-unreadable-" + storeRecord(111, record -> {});
+
+        mqtt.engine.restart();
+
+        assertThat(mqtt.engine.broker().unreadableItems())
+                .map(item -> item.name() + item.firstIds())
+                .containsExactlyInAnyOrder(
+                        "truncated[session]", "will[will]", "filters[subscriptions]", packet + "[packet]");
+        assertHasPendingMessage(persistent(MQTT_5, "intact"), "intact");
+        assertThat(isAccepted(as(SENDER, persistent(MQTT_5, "truncated")))).isFalse();
+        assertThat(isAccepted(persistent(MQTT_5, "will"))).isFalse();
+        assertThat(isAccepted(as(SENDER, persistent(MQTT_5, "will")))).isTrue();
+        var subscriber = mqtt.connect(persistent(MQTT_5, "filters"));
+        assertThat(subscriber.isSessionPresent()).isFalse();
+        subscriber.subscribe("filters", 1);
+        assertThat(subscriber.takeAll("filters")).containsExactly("waiting");
+        assertThat(isAccepted(clean(MQTT_5, "truncated"))).isTrue();
+        assertThat(isAccepted(clean(MQTT_5, packet))).isTrue();
+        assertThat(mqtt.engine.broker().unreadableItems()).isEmpty();
+        mqtt.engine.restart();
+        assertThat(mqtt.engine.broker().unreadableItems()).isEmpty();
+    }
+
+    /** Stores a journal record that begins with the format version and a session id, and returns its id. */
+    private static long storeRecord(int type, Consumer<ActiveMQBuffer> rest) throws Exception {
+        var storage = mqtt.engine.engine().server().getStorageManager();
+        var record = ActiveMQBuffers.dynamicBuffer(64);
+        record.writeByte((byte) 1);
+        record.writeLong(storage.generateID());
+        rest.accept(record);
+        var id = storage.generateID();
+        storage.getMessageJournal().appendAddRecord(id, (byte) type, ByteBufUtil.getBytes(record.byteBuf()), true);
+        return id;
     }
 
     @Test

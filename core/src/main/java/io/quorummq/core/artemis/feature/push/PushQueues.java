@@ -63,9 +63,10 @@ public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQSer
         }
     }
 
-    private void open(GateQueue gate) {
+    @Override
+    public void open(GateQueue gate) {
         var pusher = listener;
-        if (pusher == null) {
+        if (pusher == null || open.containsKey(gate.getID())) {
             return;
         }
         var topics = context.part(TopicEngine.class);

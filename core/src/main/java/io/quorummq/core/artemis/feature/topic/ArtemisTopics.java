@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
-import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
@@ -140,9 +139,10 @@ public final class ArtemisTopics implements TopicBroker {
             tenants.requireSubscriptionCapacity(TopicCatalog.addressOf(topic.name()));
             catalog.ensureStored(topic);
             var now = now();
-            var id = CmqResourceIds.of("subsc-", server.getStorageManager().generateID());
+            var id = subscriptions.idFor(topic.name(), name, target);
             var made = new Subscription(topic.name(), name, id, owner, target, filter, now, now);
             subscriptions.add(made);
+            subscriptions.queueOf(made).ifPresent(deliveries::open);
             return made;
         });
     }

@@ -33,7 +33,16 @@ final class RecordFields {
             }
             return fields;
         } catch (IOException e) {
-            throw new IllegalStateException("failed to parse stored record of a topic or subscription: " + record, e);
+            throw new IllegalStateException("failed to parse stored record of a topic or subscription", e);
+        }
+    }
+
+    /** Returns one field of a record that may be unreadable. */
+    static Optional<String> salvage(String record, String name) {
+        try {
+            return parse(record).find(name);
+        } catch (RuntimeException unreadable) {
+            return Optional.empty();
         }
     }
 
@@ -63,8 +72,8 @@ final class RecordFields {
 
     String get(String name) {
         return find(name)
-                .orElseThrow(() -> new IllegalStateException(
-                        "a stored record of a topic or subscription lacks '" + name + "': " + texts));
+                .orElseThrow(() ->
+                        new IllegalStateException("a stored record of a topic or subscription lacks '" + name + "'"));
     }
 
     Instant time(String name) {

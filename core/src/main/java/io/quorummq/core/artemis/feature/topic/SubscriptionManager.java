@@ -2,12 +2,17 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.message.selector.StoredFilter;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionFilter;
+import io.quorummq.core.topic.SubscriptionName;
 import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.TopicName;
 import java.time.InstantSource;
@@ -44,6 +49,9 @@ final class SubscriptionManager {
     private final InstantSource clock;
     private final Map<String, BoundSubscription> bound = new ConcurrentHashMap<>();
 
+    /** These receive no messages, but keep their push queues. They are keyed by ID. */
+    private final Map<String, UnreadableSubscription> unreadable = new ConcurrentHashMap<>();
+
     private record BoundSubscription(Subscription subscription, SubscriptionFilterAdapter filter) {}
 
     SubscriptionManager(ActiveMQServer server, TopicRecords records, TenantResolver owners, InstantSource clock) {
@@ -57,7 +65,7 @@ final class SubscriptionManager {
      * Reads the stored subscriptions. Must be called before the queues are created, because they look up their filters.
      */
     void read() {
-        records.subscriptions().forEach(this::put);
+        records.subscriptions(lost -> unreadable.put(lost.id(), lost)).forEach(this::put);
     }
 
     private BoundSubscription put(Subscription subscription) {
@@ -76,7 +84,39 @@ final class SubscriptionManager {
 
     /** Returns the filter for the queue if it is the push queue of a subscription. */
     Optional<Filter> filterOf(SimpleString queue) {
-        return InternalQueues.PUSH.id(queue).map(bound::get).map(BoundSubscription::filter);
+        var id = InternalQueues.PUSH.id(queue);
+        return id.map(bound::get)
+                .<Filter>map(BoundSubscription::filter)
+                .or(() -> id.filter(unreadable::containsKey)
+                        .map(lost -> StoredFilter.disabled(SimpleString.of("FALSE"))));
+    }
+
+    FilterType filterTypeOf(TopicName topic) {
+        return of(topic).stream().anyMatch(one -> one.filter() instanceof SubscriptionFilter.ByRoutingKey)
+                ? FilterType.ROUTING_KEY
+                : FilterType.TAGS;
+    }
+
+    /** Returns the ID for a new subscription. One that replaces an unreadable subscription inherits its ID and its messages. */
+    String idFor(TopicName topic, SubscriptionName name, SubscriptionTarget target) {
+        var replaced = unreadable.values().stream()
+                .filter(lost -> lost.name().equalsIgnoreCase(name.value())
+                        && topicOf(lost).map(topic.address()::equals).orElse(true))
+                .map(UnreadableSubscription::id)
+                .findAny();
+        if (target instanceof SubscriptionTarget.QueueTarget
+                && replaced.flatMap(this::pushQueue).isPresent()) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "protocol",
+                    "queue",
+                    "http, because this replaces an unreadable HTTP subscription of the same name");
+        }
+        return replaced.orElseGet(
+                () -> CmqResourceIds.of("subsc-", server.getStorageManager().generateID()));
+    }
+
+    private Optional<String> topicOf(UnreadableSubscription lost) {
+        return pushQueue(lost.id()).map(queue -> queue.getAddress().toString()).or(lost::topic);
     }
 
     /** Returns the subscription with the given ID. */
@@ -102,8 +142,14 @@ final class SubscriptionManager {
      * has not been confirmed yet.
      */
     void add(Subscription subscription) throws Exception {
-        bind(put(subscription));
+        var made = put(subscription);
+        bind(made);
         records.store(subscription);
+        var replaced = unreadable.remove(subscription.id());
+        if (replaced != null) {
+            queueOf(subscription).ifPresent(queue -> queue.setFilter(made.filter));
+            records.clearReport(replaced);
+        }
     }
 
     private void bind(BoundSubscription made) throws Exception {
@@ -205,6 +251,19 @@ final class SubscriptionManager {
 
     /** Deletes the subscriptions of the topic at the given address. */
     void deleteForTopic(SimpleString address) {
+        for (var lost : unreadable.values()) {
+            if (lost.topic().equals(Optional.of(address.toString()))) {
+                try {
+                    records.delete(lost);
+                    unreadable.remove(lost.id());
+                } catch (Exception e) {
+                    LOG.warn(
+                            "Failed to delete unreadable subscription {} of a deleted topic; it stays disabled",
+                            lost.id(),
+                            e);
+                }
+            }
+        }
         all().filter(subscription ->
                         TopicCatalog.addressOf(subscription.topic()).equals(address))
                 .forEach(this::tryRemove);
@@ -229,7 +288,11 @@ final class SubscriptionManager {
 
     /** Returns the queue of messages waiting to be pushed, if the subscription is a push subscription. */
     Optional<GateQueue> queueOf(Subscription subscription) {
-        return Optional.ofNullable(server.locateQueue(InternalQueues.PUSH.name(subscription.id())))
+        return pushQueue(subscription.id());
+    }
+
+    private Optional<GateQueue> pushQueue(String id) {
+        return Optional.ofNullable(server.locateQueue(InternalQueues.PUSH.name(id)))
                 .filter(GateQueue.class::isInstance)
                 .map(GateQueue.class::cast);
     }

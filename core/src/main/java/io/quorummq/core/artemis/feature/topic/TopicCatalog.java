@@ -12,12 +12,14 @@ import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -56,9 +58,21 @@ final class TopicCatalog {
         this.names = new DestinationNames(server.getConfiguration(), tenants.owners(), level);
     }
 
-    /** Loads the stored topics. This runs before Artemis' first scan for unused addresses. */
-    void load() throws Exception {
-        for (var topic : records.topics()) {
+    /**
+     * Loads the stored topics. This runs before Artemis' first scan for unused addresses. A topic whose record is unreadable
+     * gets the default attributes, and the filter type of its subscriptions.
+     */
+    void load(Function<TopicName, FilterType> filterTypes) throws Exception {
+        var unreadable = new ArrayList<String>();
+        var topics = new ArrayList<>(records.topics(unreadable::add));
+        var now = Instant.ofEpochMilli(clock.millis());
+        for (var address : unreadable) {
+            var id = CmqResourceIds.of("topic-", server.getStorageManager().generateID());
+            TopicName.fromAddress(tenants.owners().of(address), address)
+                    .ifPresent(name -> topics.add(new Topic(
+                            name, id, "", Limits.DEFAULT.messageBytes(), filterTypes.apply(name), false, now, now)));
+        }
+        for (var topic : topics) {
             storedTopics.put(topic.name().address(), topic);
             ensureAddress(topic.name());
         }
@@ -205,7 +219,7 @@ final class TopicCatalog {
             throw CmqError.TOPIC_HAS_SUBSCRIPTIONS.because("topicName", topic.name());
         }
         storedTopics.remove(topic.name().address());
-        records.delete(topic);
+        records.deleteTopic(topic.name().address());
         if (bindings.isEmpty()) {
             server.removeAddressInfo(address, null);
         } else {
@@ -215,17 +229,15 @@ final class TopicCatalog {
 
     /** Deletes the stored topic. Must be called after its address was removed. */
     void addressRemoved(SimpleString address) {
-        var topic = storedTopics.remove(address.toString());
-        if (topic != null) {
-            try {
-                records.delete(topic);
-            } catch (Exception e) {
-                LOG.warn(
-                        "Failed to delete the record of topic {} after its address was removed. The topic will"
-                                + " reappear at the next start.",
-                        address,
-                        e);
-            }
+        storedTopics.remove(address.toString());
+        try {
+            records.deleteTopic(address.toString());
+        } catch (Exception e) {
+            LOG.warn(
+                    "Failed to delete the record of topic {} after its address was removed. The topic will"
+                            + " reappear at the next start.",
+                    address,
+                    e);
         }
     }
 }

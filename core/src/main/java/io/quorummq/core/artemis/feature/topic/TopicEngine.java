@@ -48,7 +48,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         this.tenants = tenants;
         this.server = server;
         var clock = context.clock();
-        var records = new TopicRecords(server::getStorageManager);
+        var records = new TopicRecords(server::getStorageManager, context.unreadableItems());
         this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
         this.subscriptions = new SubscriptionManager(server, records, tenants.owners(), clock);
         var lookup = new QueueLookup(server, context.queues());
@@ -56,9 +56,9 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         this.rules = new PublishRulesPlugin(subscribers, policy.limits(), clock);
     }
 
-    /** Returns the address of the topic in a subscription's stored record, or empty if the record is a tombstone. */
+    /** Returns the address of the topic in a subscription's stored record, or empty if it has no readable one. */
     public static Optional<String> topicOfStoredSubscription(String record) {
-        return RecordFields.parse(record).find("topic");
+        return RecordFields.salvage(record, "topic");
     }
 
     /** Returns the view of the topics that message tracing needs. */
@@ -143,7 +143,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
     public void load() {
         read();
         try {
-            catalog.load();
+            catalog.load(subscriptions::filterTypeOf);
             subscriptions.load();
         } catch (Exception e) {
             throw new IllegalStateException(

@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.UnreadableKind;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.topic.BindingKey;
 import io.quorummq.core.topic.ContentFormat;
@@ -17,7 +19,11 @@ import io.quorummq.core.topic.Tags;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
 import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
@@ -29,29 +35,55 @@ final class TopicRecords {
     private static final String ENDED = "ended";
     private static final String TENANT = "tenant";
     private static final String KEY_ENCODED = "signatureKeyEncoded";
+    private static final String TOPIC_ITEM = "topic-attributes";
 
     private final KeyValueRecords topics;
     private final KeyValueRecords subscriptions;
+    private final UnreadableItems unreadable;
 
-    TopicRecords(Supplier<StorageManager> storage) {
+    TopicRecords(Supplier<StorageManager> storage, UnreadableItems unreadable) {
+        this.unreadable = unreadable;
         this.topics = new KeyValueRecords("quorummq.topic", storage);
         this.subscriptions = new KeyValueRecords("quorummq.subscription", storage);
     }
 
-    List<Topic> topics() {
-        return topics.all().values().stream()
-                .map(RecordFields::parse)
-                .filter(fields -> fields.find(ENDED).isEmpty())
-                .map(TopicRecords::topic)
-                .toList();
+    /** Returns the readable topics, and passes the addresses of the others to the consumer. */
+    List<Topic> topics(Consumer<String> onUnreadable) {
+        var read = new ArrayList<Topic>();
+        forEachLive(
+                topics,
+                (address, record) -> unreadable
+                        .parse(address, TOPIC_ITEM, () -> topic(RecordFields.parse(record)))
+                        .ifPresentOrElse(read::add, () -> onUnreadable.accept(address)));
+        return read;
     }
 
-    List<Subscription> subscriptions() {
-        return subscriptions.all().values().stream()
-                .map(RecordFields::parse)
-                .filter(fields -> fields.find(ENDED).isEmpty())
-                .map(TopicRecords::subscription)
-                .toList();
+    /** Returns the readable subscriptions, and passes the others to the consumer. */
+    List<Subscription> subscriptions(Consumer<UnreadableSubscription> onUnreadable) {
+        var read = new ArrayList<Subscription>();
+        forEachLive(subscriptions, (id, record) -> {
+            try {
+                read.add(subscription(RecordFields.parse(record)));
+            } catch (RuntimeException e) {
+                var lost = new UnreadableSubscription(
+                        id,
+                        RecordFields.salvage(record, "topic"),
+                        RecordFields.salvage(record, "name").orElse(id));
+                // An endpoint may have a secret.
+                var reason = e.getCause() instanceof URISyntaxException ? "the endpoint is invalid" : e.toString();
+                unreadable.report(UnreadableKind.RECORD, lost.owner(), lost.item(), reason);
+                onUnreadable.accept(lost);
+            }
+        });
+        return read;
+    }
+
+    private static void forEachLive(KeyValueRecords records, BiConsumer<String, String> action) {
+        records.all().forEach((key, record) -> {
+            if (RecordFields.salvage(record, ENDED).isEmpty()) {
+                action.accept(key, record);
+            }
+        });
     }
 
     void store(Topic topic) throws Exception {
@@ -68,6 +100,7 @@ final class TopicRecords {
             fields.put(TENANT, topic.name().tenant().value());
         }
         topics.store(topic.name().address(), fields.toString());
+        unreadable.clear(UnreadableKind.RECORD, topic.name().address(), TOPIC_ITEM);
     }
 
     private static Topic topic(RecordFields fields) {
@@ -89,8 +122,12 @@ final class TopicRecords {
         return TopicName.fromAddress(tenant, address).orElseThrow();
     }
 
-    void delete(Topic topic) throws Exception {
-        deleteDurably(topics, topic.name().address());
+    /** Does nothing if the address has no record. */
+    void deleteTopic(String address) throws Exception {
+        if (topics.find(address).isPresent()) {
+            deleteDurably(topics, address);
+            unreadable.clear(UnreadableKind.RECORD, address, TOPIC_ITEM);
+        }
     }
 
     void store(Subscription subscription) throws Exception {
@@ -186,6 +223,15 @@ final class TopicRecords {
 
     void delete(Subscription subscription) throws Exception {
         deleteDurably(subscriptions, subscription.id());
+    }
+
+    void delete(UnreadableSubscription subscription) throws Exception {
+        deleteDurably(subscriptions, subscription.id());
+        clearReport(subscription);
+    }
+
+    void clearReport(UnreadableSubscription subscription) {
+        unreadable.clear(UnreadableKind.RECORD, subscription.owner(), subscription.item());
     }
 
     /**

@@ -37,6 +37,11 @@ final class MqttClientSession {
     /** Whether the {@link SubscriptionStore} has an entry for this client id, which may be empty. */
     volatile boolean isInSubscriptionStore;
 
+    /** Whether the session may have an owner whose record cannot be read. */
+    volatile boolean isOwnerUnknown;
+
+    volatile boolean areSubscriptionsUnreadable;
+
     @Nullable
     MqttClientHandler connection;
 

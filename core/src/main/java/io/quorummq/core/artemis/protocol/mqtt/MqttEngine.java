@@ -61,7 +61,7 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
         this.context = context;
         this.texts = texts;
         this.refusals = new RejectionLog("MQTT request", context.clock());
-        this.journal = new MqttSessionJournal(server, context.level());
+        this.journal = new MqttSessionJournal(server, context.level(), context.unreadableItems());
         this.subscriptions = new SubscriptionStore(server);
         this.retained = new RetainedMessages(server, security.owners());
         this.queues = new SubscriptionQueues(server, subscriptions, retained);
@@ -70,7 +70,12 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
                 server,
                 journal,
                 spread,
-                new MqttSessionOwnershipPolicy(subscriptions, spread, security, credentials),
+                new MqttSessionOwnershipPolicy(
+                        subscriptions,
+                        spread,
+                        security,
+                        credentials,
+                        server.getConfiguration().getManagementAddress()),
                 new WillPublisher(server, security, retained, refusals, context),
                 context.clock(),
                 context.budget().bytes(MemoryBudget.Share.CLIENT_STATE) / IDLE_SESSIONS_DIVISOR);

@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.queue.UnreadableKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,6 +20,7 @@ import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores MQTT sessions and their QoS 2 exchanges in the message journal, where they can share a transaction with a
@@ -33,12 +36,17 @@ final class MqttSessionJournal {
 
     private static final byte VERSION = 1;
 
+    /** Precedes the record id in the client id under which an operator can discard a record of an unknown client. */
+    private static final String UNKNOWN_CLIENT_PREFIX = "quorummq-unreadable-";
+
     private final ActiveMQServer server;
     private final FeatureLevel level;
+    private final UnreadableItems unreadable;
     private final List<RecordInfo> loadedSessions = new ArrayList<>();
     private final List<RecordInfo> loadedPackets = new ArrayList<>();
 
-    MqttSessionJournal(ActiveMQServer server, FeatureLevel level) {
+    MqttSessionJournal(ActiveMQServer server, FeatureLevel level, UnreadableItems unreadable) {
+        this.unreadable = unreadable;
         this.server = server;
         this.level = level;
     }
@@ -130,22 +138,26 @@ final class MqttSessionJournal {
     Collection<MqttClientSession> restore(Function<String, MqttClientSession> create) throws Exception {
         var sessions = new LinkedHashMap<Long, MqttClientSession>();
         for (var record : loadedSessions) {
-            var state = read(open(record));
-            var session = create.apply(state.clientId());
-            session.state = state;
-            session.recordId = record.id;
-            sessions.put(state.id(), session);
+            var session = restoreSession(record, create);
+            sessions.put(Objects.requireNonNull(session.state).id(), session);
         }
         var tx = begin();
         loadedPackets.sort(Comparator.comparingLong(record -> record.id));
         for (var record : loadedPackets) {
-            var buffer = open(record);
-            var session = sessions.get(buffer.readLong());
-            var packet = new StoredPacket(
-                    StoredPacket.Step.valueOf(buffer.readUTF()),
-                    buffer.readInt(),
-                    buffer.readLong(),
-                    buffer.readLong());
+            MqttClientSession session;
+            StoredPacket packet;
+            try {
+                var buffer = open(record);
+                session = sessions.get(buffer.readLong());
+                packet = new StoredPacket(
+                        StoredPacket.Step.valueOf(buffer.readUTF()),
+                        buffer.readInt(),
+                        buffer.readLong(),
+                        buffer.readLong());
+            } catch (RuntimeException e) {
+                sessions.put(record.id, standIn(create.apply(UNKNOWN_CLIENT_PREFIX + record.id), record.id, record, e));
+                continue;
+            }
             if (session == null) {
                 delete(tx, record.id);
             } else if (packet.step() == StoredPacket.Step.RECEIVED) {
@@ -176,21 +188,60 @@ final class MqttSessionJournal {
         }
     }
 
-    private static SessionRecord read(ActiveMQBuffer buffer) {
-        return new SessionRecord(
-                buffer.readLong(),
-                buffer.readString(),
-                buffer.readString(),
-                Duration.ofMillis(buffer.readLong()),
-                Duration.ofMillis(buffer.readLong()),
-                buffer.readLong(),
-                buffer.readBoolean() ? readWill(buffer) : null);
+    private MqttClientSession restoreSession(RecordInfo record, Function<String, MqttClientSession> create) {
+        var id = record.id;
+        var clientId = UNKNOWN_CLIENT_PREFIX + record.id;
+        try {
+            var buffer = open(record);
+            id = buffer.readLong();
+            clientId = buffer.readString();
+            var session = create.apply(clientId);
+            session.state = new SessionRecord(
+                    id,
+                    clientId,
+                    buffer.readString(),
+                    Duration.ofMillis(buffer.readLong()),
+                    Duration.ofMillis(buffer.readLong()),
+                    buffer.readLong(),
+                    buffer.readBoolean() ? readWill(buffer, session) : null);
+            session.recordId = record.id;
+            return session;
+        } catch (RuntimeException e) {
+            return standIn(create.apply(clientId), id, record, e);
+        }
     }
 
-    private static MqttWill readWill(ActiveMQBuffer buffer) {
-        var message = new CoreMessage();
-        message.reloadPersistence(buffer, null);
-        return new MqttWill(message, Duration.ofMillis(buffer.readLong()), Duration.ofMillis(buffer.readLong()));
+    /** Makes the session hold an unreadable record, which is replaced or deleted when a client takes the session. */
+    private MqttClientSession standIn(MqttClientSession session, long id, RecordInfo record, RuntimeException failure) {
+        session.state = SessionRecord.withoutOwner(id, session.clientId(), SessionRecord.CONNECTED);
+        session.recordId = record.id;
+        session.isOwnerUnknown = true;
+        report(session, record.getUserRecordType() == SESSION ? "session" : "packet", failure.toString());
+        return session;
+    }
+
+    private @Nullable MqttWill readWill(ActiveMQBuffer buffer, MqttClientSession session) {
+        try {
+            var message = new CoreMessage();
+            message.reloadPersistence(buffer, null);
+            message.getProperties(); // They are decoded on first use.
+            return new MqttWill(message, Duration.ofMillis(buffer.readLong()), Duration.ofMillis(buffer.readLong()));
+        } catch (RuntimeException e) {
+            report(session, "will", e.toString());
+            return null;
+        }
+    }
+
+    /** Reports a part of a session as unreadable. */
+    void report(MqttClientSession session, String part, String reason) {
+        unreadable.report(UnreadableKind.MQTT_SESSION, session.clientId(), part, reason);
+    }
+
+    /** Called when a client has taken the session, or when it has ended. */
+    void clearReports(MqttClientSession session) {
+        session.isOwnerUnknown = false;
+        session.areSubscriptionsUnreadable = false;
+        unreadable.clear(UnreadableKind.MQTT_SESSION, session.clientId());
     }
 
     private static ActiveMQBuffer open(RecordInfo record) {

@@ -75,13 +75,14 @@ final class MqttSessionRegistry {
         var now = clock.millis();
         for (var session : journal.restore(this::create)) {
             var stored = Objects.requireNonNull(session.state);
-            if (stored.disconnectedAt() == SessionRecord.CONNECTED) {
+            if (stored.disconnectedAt() == SessionRecord.CONNECTED && !session.isOwnerUnknown) {
                 session.state =
                         stored.withDisconnectedAt(now + stored.silenceMax().toMillis());
                 session.awaitsClient = true;
             }
             sessions.put(session.clientId(), session);
         }
+        var hasUnreadableRecords = sessions.values().stream().anyMatch(session -> session.isOwnerUnknown);
         for (var stored : subscriptions.all().values()) {
             var session = sessions.computeIfAbsent(stored.getClientId(), this::create);
             session.isInSubscriptionStore = true;
@@ -90,7 +91,20 @@ final class MqttSessionRegistry {
                 var state =
                         SessionRecord.withoutOwner(server.getStorageManager().generateID(), session.clientId(), now);
                 session.state = session.hasSubscriptions ? state : state.withExpiry(Duration.ZERO);
+                session.isOwnerUnknown = hasUnreadableRecords;
             }
+        }
+        for (var clientId : subscriptions.unreadableClientIds()) {
+            var session = sessions.computeIfAbsent(clientId, this::create);
+            session.isInSubscriptionStore = true;
+            session.hasSubscriptions = true;
+            session.areSubscriptionsUnreadable = true;
+            if (session.state == null) {
+                session.state =
+                        SessionRecord.withoutOwner(server.getStorageManager().generateID(), clientId, now);
+                session.isOwnerUnknown = true;
+            }
+            journal.report(session, "subscriptions", "the stored topic filters cannot be decoded");
         }
     }
 
@@ -192,9 +206,13 @@ final class MqttSessionRegistry {
 
     private void begin(MqttClientSession session, ConnectRequest request) throws Exception {
         var previous = session.state;
-        if (previous != null) {
+        if (session.areSubscriptionsUnreadable) {
+            session.hasSubscriptions = false;
+            subscriptions.forget(session.clientId());
+        } else if (previous != null) {
             subscriptions.resume(session.clientId());
         }
+        journal.clearReports(session);
         session.state = SessionRecord.connected(
                 previous == null ? server.getStorageManager().generateID() : previous.id(), request);
         session.willPublisher = null;
@@ -278,6 +296,7 @@ final class MqttSessionRegistry {
         session.isInSubscriptionStore = false;
         session.hasSubscriptions = false;
         session.state = null;
+        journal.clearReports(session);
         var tx = journal.begin();
         session.incoming().clear(tx);
         session.outgoing().clear(tx);

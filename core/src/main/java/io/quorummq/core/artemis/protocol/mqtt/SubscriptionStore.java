@@ -18,6 +18,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,21 @@ final class SubscriptionStore {
     Map<String, MQTTSessionState> all() {
         var loaded = states;
         return loaded == null ? Map.of() : loaded.getSessionStates();
+    }
+
+    /** Returns the client ids whose stored subscriptions Artemis has skipped. Must be called before clients connect. */
+    Set<String> unreadableClientIds() {
+        var clientIds = new HashSet<String>();
+        if (store instanceof LastValueQueue queue) {
+            queue.getLastValueKeys().forEach(key -> clientIds.add(key.toString()));
+        }
+        clientIds.removeAll(all().keySet());
+        return clientIds;
+    }
+
+    /** Makes Artemis report the session as new, so that its client subscribes again and finds its queues. */
+    void forget(String clientId) throws Exception {
+        states().removeSessionState(clientId);
     }
 
     MQTTSessionState state(String clientId) throws Exception {

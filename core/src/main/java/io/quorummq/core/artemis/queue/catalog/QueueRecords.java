@@ -5,11 +5,14 @@ import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.UnreadableKind;
 import io.quorummq.core.tenant.TenantName;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,12 +32,24 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     /** Cannot occur in a name. */
     private static final String TENANT_SEPARATOR = "::";
 
+    private static final String ITEM = "queue-attributes";
+
+    /** Stands in for unreadable attributes. It deletes nothing that they might keep, including messages for replay. */
+    private static final QueueAttributes KEEP_ALL =
+            QueueAttributes.UNSET.withRewind(Duration.ofSeconds(QueueAttribute.RETENTION.max()));
+
     private final KeyValueRecords records;
     private final QueueLookup lookup;
     private final GateQueueRegistry queues;
     private final QueueCreationTimes creationTimes;
+    private final UnreadableItems unreadable;
 
-    public QueueRecords(ActiveMQServer server, GateQueueRegistry queues, QueueCreationTimes creationTimes) {
+    public QueueRecords(
+            ActiveMQServer server,
+            GateQueueRegistry queues,
+            QueueCreationTimes creationTimes,
+            UnreadableItems unreadable) {
+        this.unreadable = unreadable;
         this.records = new KeyValueRecords("quorummq.queue", server::getStorageManager);
         this.lookup = new QueueLookup(server, queues);
         this.queues = queues;
@@ -62,7 +77,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         var name = named.get();
         var id = idOf(queue);
         var read = records.find(key(name))
-                .map(stored -> QueueRecordJson.read(name, id, stored))
+                .map(stored -> read(name, id, stored).orElseGet(() -> disable(queue, name)))
                 .orElseGet(() -> {
                     var created = creationTimes.of(queue);
                     return new QueueRecord(name, id, QueueAttributes.UNSET, false, created, created);
@@ -76,19 +91,31 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         return Optional.of(read);
     }
 
+    private Optional<QueueRecord> read(QueueName name, String id, String stored) {
+        return unreadable.parse(name.address(), ITEM, () -> QueueRecordJson.read(name, id, stored));
+    }
+
+    /** Pauses a queue whose attributes are unreadable, because its deliveries would ignore their order and dead letters. */
+    private QueueRecord disable(GateQueue queue, QueueName name) {
+        queue.setPausedByOperator(true);
+        var created = creationTimes.of(queue);
+        return new QueueRecord(name, idOf(queue), KEEP_ALL, true, created, created);
+    }
+
     /** Returns how long the named queue retains consumed messages for replay. */
     public Duration rewindOf(TenantName owner, SimpleString queue) {
         return lookup.nameOf(owner, queue)
-                .flatMap(name -> records.find(key(name)).map(stored -> QueueRecordJson.read(name, "", stored)))
-                .map(record -> record.attributes().rewind())
+                .flatMap(name -> records.find(key(name)).map(stored -> read(name, "", stored)))
+                .map(record ->
+                        record.map(QueueRecord::attributes).orElse(KEEP_ALL).rewind())
                 .orElse(Duration.ZERO);
     }
 
     /** Returns the stored records without their ids, including those of queues that Artemis has auto-deleted. */
     public Stream<QueueRecord> stored() {
         return records.all().entrySet().stream()
-                .flatMap(entry -> nameOfKey(entry.getKey()).stream()
-                        .map(name -> QueueRecordJson.read(name, "", entry.getValue())));
+                .flatMap(entry ->
+                        nameOfKey(entry.getKey()).stream().flatMap(name -> read(name, "", entry.getValue()).stream()));
     }
 
     /**
@@ -115,11 +142,13 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     /** Stores the record and returns when it is durable. */
     public void store(QueueRecord queue) throws Exception {
         records.store(key(queue.name()), QueueRecordJson.write(queue));
+        unreadable.clear(UnreadableKind.RECORD, queue.name().address(), ITEM);
     }
 
     /** Deletes the record without waiting for durability. */
     public void delete(QueueName name) throws Exception {
         records.delete(key(name));
+        unreadable.clear(UnreadableKind.RECORD, name.address(), ITEM);
     }
 
     /**

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.selector;
+
+import io.quorummq.core.thread.FutureFailure;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
+import org.apache.activemq.artemis.selector.filter.Filterable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stored filter that cannot be parsed, or that is deeper than a new one may be. It matches nothing from the moment at
+ * which it fails. It keeps its text, because a client deletes a subscription whose filter differs from its own.
+ */
+public final class StoredFilter implements Filter {
+    /** Whether a deep filter fits the usual stack depends on how much of the parser has been compiled. */
+    private static final long PARSER_STACK_BYTES = 32L << 20;
+
+    private final SimpleString text;
+    private final Consumer<Throwable> onFailure;
+    private volatile @Nullable Filter parsed;
+
+    private StoredFilter(SimpleString text, @Nullable Filter parsed, Consumer<Throwable> onFailure) {
+        this.text = text;
+        this.parsed = parsed;
+        this.onFailure = onFailure;
+    }
+
+    /** Returns a filter with this text that matches nothing. */
+    public static Filter disabled(SimpleString text) {
+        return new StoredFilter(text, null, failure -> {});
+    }
+
+    /**
+     * Parses and corrects a text that is not empty, without the limits for new filters.
+     *
+     * @param onFailure is called when the filter is disabled, now or while it is matched
+     */
+    public static Filter load(SimpleString text, Consumer<Throwable> onFailure) throws InterruptedException {
+        var isDeep = SelectorDepthLimit.isTooDeep(text.toString());
+        var parsing = new FutureTask<>(() -> {
+            var filter = FilterImpl.createFilter(text);
+            FilterCorrector.applyTo(filter);
+            return filter;
+        });
+        if (isDeep) {
+            new Thread(null, parsing, "quorummq-filter-parser", PARSER_STACK_BYTES).start();
+        } else {
+            parsing.run();
+        }
+        try {
+            return isDeep ? new StoredFilter(text, parsing.get(), onFailure) : parsing.get();
+        } catch (ExecutionException e) {
+            onFailure.accept(FutureFailure.cause(e));
+            return disabled(text);
+        }
+    }
+
+    @Override
+    public boolean match(Message message) {
+        return evaluate(filter -> filter.match(message));
+    }
+
+    @Override
+    public boolean match(Map<String, String> properties) {
+        return evaluate(filter -> filter.match(properties));
+    }
+
+    @Override
+    public boolean match(Filterable filterable) {
+        return evaluate(filter -> filter.match(filterable));
+    }
+
+    private boolean evaluate(Predicate<Filter> matching) {
+        var filter = parsed;
+        try {
+            return filter != null && matching.test(filter);
+        } catch (StackOverflowError e) {
+            parsed = null;
+            onFailure.accept(e);
+            return false;
+        }
+    }
+
+    @Override
+    public SimpleString getFilterString() {
+        return text;
+    }
+}

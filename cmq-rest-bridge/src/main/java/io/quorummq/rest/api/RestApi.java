@@ -20,8 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestApi {
     public static final String ROOT = "/api/v1";
+
+    private static final Pattern SEND_PATH = Pattern.compile("/(?:messages|batch-send|batch-publish)/?$");
 
     private static final String OPENAPI = ROOT + "/openapi.json";
 
@@ -125,7 +129,7 @@ public final class RestApi {
             var path = RequestTarget.canonicalPath(request.getHttpURI());
             var login = path.equals(OPENAPI) ? CompletableFuture.completedFuture("") : authenticate(request);
             return login.thenApply(account -> {
-                        checkHeaders(request.getHeaders());
+                        checkHeaders(request);
                         return Optional.of(new Login(path, account));
                     })
                     .exceptionally(failure -> {
@@ -154,7 +158,8 @@ public final class RestApi {
     }
 
     /** Rejects the headers whose meaning would otherwise be ignored. */
-    private static void checkHeaders(HttpFields headers) {
+    private static void checkHeaders(Request request) {
+        var headers = request.getHeaders();
         for (var encoding : headers.getCSV(HttpHeader.CONTENT_ENCODING, false)) {
             if (!encoding.equalsIgnoreCase("identity")) {
                 throw ProblemType.UNSUPPORTED_ENCODING.because(
@@ -168,10 +173,16 @@ public final class RestApi {
             }
         }
         var condition = headers.get(HttpHeader.IF_MATCH);
-        if (condition != null && !condition.equals("*")) {
+        if (condition != null && !condition.equals("*") && !isSend(request)) {
             throw ProblemType.PRECONDITION_FAILED.because(
                     "No resource has an entity tag (If-Match: " + Problem.shown(condition) + ", allowed: *)");
         }
+    }
+
+    /** A send overwrites nothing, and gateways pass on the {@code If-Match} of the request that they enqueue. */
+    private static boolean isSend(Request request) {
+        return HttpMethod.POST.is(request.getMethod())
+                && SEND_PATH.matcher(request.getHttpURI().getPath()).find();
     }
 
     /** Prepares an admitted request, whose body has arrived, for the resources. */

@@ -112,6 +112,20 @@ final class RestRequestsTest {
     }
 
     @Test
+    void sendIgnoresIfMatch() throws Exception {
+        rest.call("PUT /queues/conditional", "{}");
+        for (var operation : List.of("messages", "batch-send")) {
+            var response = rest.call(
+                    "POST /queues/conditional/" + operation,
+                    "{\"messages\": [{\"body\": \"a\"}]}",
+                    "If-Match",
+                    "\"any\"");
+
+            assertThat(response.status()).isBetween(200, 201);
+        }
+    }
+
+    @Test
     void headersThatWouldBeIgnoredAreRejected() throws Exception {
         rest.call("DELETE /queues/orders", "", "If-Match", "\"nope\"").problem(412, "precondition-failed");
         var chunks = "Transfer-Encoding: gzip, chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n";

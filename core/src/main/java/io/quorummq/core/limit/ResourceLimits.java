@@ -53,9 +53,9 @@ public record ResourceLimits(Map<ResourceLimit, Long> values) {
         read.one(ResourceLimit.TRANSACTION_BYTES, transactionBytes / 4 * 3);
         // A subscription's queue is named after a client id and a topic, which may have 1,000 characters.
         read.one(ResourceLimit.NAME_LENGTH, 2_048);
-        read.one(ResourceLimit.NAME_WORDS, 128);
+        read.one(ResourceLimit.NAME_WORDS, 256);
         read.one(ResourceLimit.NAME_WILDCARDS, 3);
-        read.one(ResourceLimit.SELECTOR_LENGTH, 65_536);
+        read.one(ResourceLimit.SELECTOR_LENGTH, 131_072);
         read.one(ResourceLimit.XPATH_COST, XPATH_COST_MAX);
         return new ResourceLimits(read.values);
     }

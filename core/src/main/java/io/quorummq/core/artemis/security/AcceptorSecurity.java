@@ -6,6 +6,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.apache.activemq.artemis.api.config.ActiveMQDefaultConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
@@ -28,8 +29,12 @@ public final class AcceptorSecurity {
      */
     private static final String CORE_CONNECTION_SECURITY = "coreConnectionSecurityEnabled";
 
-    /** Artemis' limit for AMQP frames before {@code open}. Its default of 4 KB is too small for many tokens. */
-    private static final String AMQP_LOGIN_FRAME_BYTES = "initialRemoteMaxFrameSize";
+    /** Replaces limits of Artemis that reject valid AMQP clients. */
+    private static final Map<String, Integer> AMQP_LIMITS = Map.of(
+            // The default of 4 KB for frames before the login is too small for many tokens.
+            "initialRemoteMaxFrameSize", 16 << 10,
+            // The default of 65,535 is reached by a message of 32 MB in frames of the smallest size.
+            "maxTransfersPerDelivery", 1 << 20);
 
     private static final int PASSWORD_BYTES = 32;
 
@@ -70,9 +75,11 @@ public final class AcceptorSecurity {
             acceptor.getParams().remove(CORE_CONNECTION_SECURITY);
             acceptor.getExtraParams().put(CORE_CONNECTION_SECURITY, "false");
             if (NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())) {
-                if (!acceptor.getParams().containsKey(AMQP_LOGIN_FRAME_BYTES)) {
-                    acceptor.getExtraParams().putIfAbsent(AMQP_LOGIN_FRAME_BYTES, Integer.toString(16 << 10));
-                }
+                AMQP_LIMITS.forEach((name, limit) -> {
+                    if (!acceptor.getParams().containsKey(name)) {
+                        acceptor.getExtraParams().putIfAbsent(name, limit.toString());
+                    }
+                });
                 if (!acceptor.getParams().containsKey(SASL_MECHANISMS)) {
                     acceptor.getExtraParams().putIfAbsent(SASL_MECHANISMS, usual);
                 } else if (!usual.equals(acceptor.getParams().get(SASL_MECHANISMS))) {

@@ -13,6 +13,7 @@ import io.netty.handler.codec.mqtt.MqttVersion;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.feature.management.MessageSelector;
 import io.quorummq.core.limit.ResourceLimit;
+import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -21,12 +22,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.jms.management.JMSManagementHelper;
+import org.apache.qpid.protonj2.client.OutputStreamOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 final class ClientTextTest {
     private static final int NAME_MAX = 2_048;
-    private static final int SELECTOR_MAX = 65_536;
+    private static final int SELECTOR_MAX = 131_072;
 
     /** Plain text, line breaks and combining marks. */
     private static final List<String> FILLERS = List.of("x", "\u2028", "\u0301\u0323");
@@ -184,7 +190,7 @@ final class ClientTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"x, 2049, name-length-max=2048", "a., 128, name-words-max=128", "#.a., 4, name-wildcards-max=3"})
+    @CsvSource({"x, 2049, name-length-max=2048", "a., 256, name-words-max=256", "#.a., 4, name-wildcards-max=3"})
     void errorNamesTheLimit(String part, int count, String limit) throws Exception {
         try (var engine = TestEngine.withLimits(home)) {
             for (var protocol : List.of("core", "AMQP")) {
@@ -193,6 +199,56 @@ final class ClientTextTest {
                 assertThatThrownBy(() -> subscribe.send(engine, part.repeat(count) + "z"))
                         .hasMessageContaining(limit);
             }
+        }
+    }
+
+    @Test
+    void subscriptionWithAListOf1800UuidsSurvivesARestart() throws Exception {
+        var selector = IntStream.range(0, 1_800)
+                .mapToObj(n -> "'" + new UUID(0, n) + "'")
+                .collect(Collectors.joining(", ", "id IN (", ")"));
+        try (var engine = TestEngine.withLimits(home)) {
+            try (var connection = engine.amqp("reader")) {
+                var session = connection.createSession();
+                session.createDurableConsumer(session.createTopic("news"), "listed", selector, false);
+            }
+            engine.restart();
+
+            try (var connection = engine.core("reader")) {
+                var session = connection.createSession();
+                var topic = session.createTopic("news");
+                var message = session.createTextMessage("listed");
+                message.setStringProperty("id", new UUID(0, 1_799).toString());
+                session.createProducer(topic).send(message);
+                assertThat(session.createDurableConsumer(topic, "listed", selector, false)
+                                .receive(30_000))
+                        .isNotNull();
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void amqpMessageIn70000FramesIsAccepted() throws Exception {
+        var body = "x".repeat(70_000);
+        try (var engine = TestEngine.withLimits(home);
+                var client = new AmqpClient(engine)) {
+            engine.create(QueueAttributes.UNSET);
+            var message = client.connection().openStreamSender("orders").beginMessage();
+            try (var frames = message.body(new OutputStreamOptions().bodyLength(body.length()))) {
+                for (var next : body.getBytes(UTF_8)) {
+                    frames.write(next);
+                    frames.flush();
+                }
+            }
+
+            message.tracker().awaitAccepted(30, TimeUnit.SECONDS);
+            assertThat(client.connection()
+                            .openReceiver("orders")
+                            .receive(30, TimeUnit.SECONDS)
+                            .<byte[]>message()
+                            .body())
+                    .isEqualTo(body.getBytes(UTF_8));
         }
     }
 
@@ -330,7 +386,7 @@ final class ClientTextTest {
         var settings = "<address-settings><address-setting match='a.#'/><address-setting match='*.*.*.*.#'/>";
         try (var engine = TestEngine.withBrokerXml(home, xml -> xml.replace("<address-settings>", settings));
                 var clients = new ProtocolTestClients(engine)) {
-            var name = "a.".repeat(126) + "\u2028z";
+            var name = "a.".repeat(254) + "\u2028z";
 
             clients.send(Protocol.AMQP, name, "served");
 

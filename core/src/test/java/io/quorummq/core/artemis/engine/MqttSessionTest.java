@@ -222,6 +222,16 @@ final class MqttSessionTest {
     }
 
     @Test
+    void topicMayHave256Levels() throws Exception {
+        var topic = "a/".repeat(255) + "z";
+
+        subscribeAndDisconnect(persistent(MQTT_5, "deep"), topic.substring(2));
+        mqtt.connect().publish(topic, "unrouted");
+
+        assertHasPendingMessage(persistent(MQTT_5, "deep"), topic.substring(2));
+    }
+
+    @Test
     void sessionOfRemovedCredentialPassesToNextUser() throws Exception {
         var removed = new Credential("AKIDremoved", "secretKeyOfTheRemoved");
         mqtt.engine.credentials().put(removed.secretId(), removed);

@@ -76,7 +76,9 @@ public final class XPathCost {
                 var token = tokens.group();
                 if (isExpected && token.length() > 1 && token.startsWith("'")) {
                     var expression = token.substring(1, token.length() - 1).replace("''", "'");
-                    highest = Math.max(highest, new XPathCost().rate(expression));
+                    highest = Math.max(
+                            highest,
+                            new XPathCost().rate(LeadingDescents.of(expression).rest()));
                 }
                 var isComment = token.startsWith("/*") || token.startsWith("--");
                 isExpected = isComment ? isExpected : KEYWORD.matcher(token).matches();

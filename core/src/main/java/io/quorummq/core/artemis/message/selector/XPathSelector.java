@@ -25,7 +25,7 @@ public final class XPathSelector extends JAXPXPathEvaluator {
     private static final int ENTITY_CHARACTERS_MAX = 1_000_000;
 
     private XPathSelector(String expression) {
-        super(expression, newParser());
+        super(LeadingDescents.of(expression).rewritten(), newParser());
     }
 
     /** Must be called before the first selector is parsed. */

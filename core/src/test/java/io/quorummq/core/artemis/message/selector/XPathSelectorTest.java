@@ -3,8 +3,13 @@ package io.quorummq.core.artemis.message.selector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.TestSeed;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import javax.xml.xpath.XPathFactory;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
@@ -15,6 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xml.sax.InputSource;
 
 @Timeout(60)
 final class XPathSelectorTest {
@@ -33,6 +40,9 @@ final class XPathSelectorTest {
             /order/item[price > /order/min and x < /a/b]   ; 4
             //item[../../@a = 1 and ../@b = 2]             ; 5
             //item[last()]                                 ; 5
+            //Envelope//Body//order//item                  ; 3
+            //order//item[last()]                          ; 5
+            //*//*//*//*                                   ; 6
             /a/descendant :: b                             ; 3
             (//*//*//* | a)//*                             ; 6
             /r/*/following::*/preceding-sibling::*         ; 6
@@ -54,6 +64,54 @@ final class XPathSelectorTest {
     void longLiteralsAddToTheCost() {
         assertThat(XPathCost.of("XPATH 'contains(\"" + "a".repeat(40_000) + "\", .)'"))
                 .isEqualTo(82);
+    }
+
+    @Test
+    void leadingDescentsAreCheapForADeepBody() throws Exception {
+        var body = "<x/>".repeat(10_000);
+        for (var name : List.of("order", "Body", "Envelope")) {
+            body = ("<" + name + ">").repeat(160) + body + ("</" + name + ">").repeat(160);
+        }
+
+        assertThat(matches("//Envelope//Body//order//item", body)).isFalse();
+        assertThat(matches("//Envelope//Body//order//x", body)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "//a//b",
+                "//a//a//a",
+                "//a//b//c//a",
+                "//b//a//b//c/a",
+                "//a//b[last()]",
+                "//a//b//c[2]",
+                "//a//b//@n",
+                "//a//b//..",
+                "//c//a | /r/b",
+                "//a//b//c//a//b//c//a//b"
+            })
+    void leadingDescentsSelectTheSameNodes(String path) throws Exception {
+        var random = new Random(TestSeed.get());
+        var xpath = XPathFactory.newDefaultInstance().newXPath();
+        for (var i = 0; i < 10; i++) {
+            var body = "<r>" + elements(random, 8) + "</r>";
+            var comparison = "count(%s) = count(%s)"
+                    .formatted(path, LeadingDescents.of(path).rewritten());
+
+            assertThat(xpath.evaluate(comparison, new InputSource(new StringReader(body))))
+                    .as(body)
+                    .isEqualTo("true");
+        }
+    }
+
+    private static String elements(Random random, int depth) {
+        var text = new StringBuilder();
+        for (var left = depth == 0 ? 0 : 1 + random.nextInt(2); left > 0; left--) {
+            var name = "abc".charAt(random.nextInt(3));
+            text.append("<%s n='1'>%s</%s>".formatted(name, elements(random, depth - 1), name));
+        }
+        return text.toString();
     }
 
     @Test

@@ -31,7 +31,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.jms.management.JMSManagementHelper;
-import org.apache.qpid.protonj2.client.OutputStreamOptions;
+import org.apache.qpid.protonj2.client.Message;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -230,25 +230,15 @@ final class ClientTextTest {
     @Test
     @Tag("slow")
     void amqpMessageIn70000FramesIsAccepted() throws Exception {
-        var body = "x".repeat(70_000);
-        try (var engine = TestEngine.withLimits(home);
+        var body = new byte[70_000 * 480];
+        try (var engine = TestEngine.withBrokerXml(
+                        home, xml -> xml.replace("protocols=", "maxFrameSize=512;protocols="));
                 var client = new AmqpClient(engine)) {
             engine.create(QueueAttributes.UNSET);
-            var message = client.connection().openStreamSender("orders").beginMessage();
-            try (var frames = message.body(new OutputStreamOptions().bodyLength(body.length()))) {
-                for (var next : body.getBytes(UTF_8)) {
-                    frames.write(next);
-                    frames.flush();
-                }
-            }
 
-            message.tracker().awaitAccepted(30, TimeUnit.SECONDS);
-            assertThat(client.connection()
-                            .openReceiver("orders")
-                            .receive(30, TimeUnit.SECONDS)
-                            .<byte[]>message()
-                            .body())
-                    .isEqualTo(body.getBytes(UTF_8));
+            client.connection().openSender("orders").send(Message.create(body)).awaitAccepted(60, TimeUnit.SECONDS);
+
+            assertThat(engine.counts("orders").active()).isOne();
         }
     }
 

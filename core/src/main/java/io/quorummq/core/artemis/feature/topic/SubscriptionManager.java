@@ -251,7 +251,7 @@ final class SubscriptionManager {
 
     /** Deletes the subscriptions of the topic at the given address. */
     void deleteForTopic(SimpleString address) {
-        for (var lost : unreadable.values()) {
+        for (var lost : List.copyOf(unreadable.values())) {
             if (lost.topic().equals(Optional.of(address.toString()))) {
                 try {
                     records.delete(lost);

@@ -105,9 +105,11 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     /** Returns how long the named queue retains consumed messages for replay. */
     public Duration rewindOf(TenantName owner, SimpleString queue) {
         return lookup.nameOf(owner, queue)
-                .flatMap(name -> records.find(key(name)).map(stored -> read(name, "", stored)))
-                .map(record ->
-                        record.map(QueueRecord::attributes).orElse(KEEP_ALL).rewind())
+                .flatMap(name -> records.find(key(name))
+                        .map(stored -> read(name, "", stored)
+                                .map(QueueRecord::attributes)
+                                .orElse(KEEP_ALL)))
+                .map(QueueAttributes::rewind)
                 .orElse(Duration.ZERO);
     }
 

@@ -4,6 +4,7 @@ package io.quorummq.core.thread;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -13,6 +14,13 @@ import java.util.concurrent.TimeUnit;
 /** Creates the threads and executors of the server. All threads are daemons, and those of one executor share its name. */
 public final class Threads {
     private Threads() {}
+
+    /** Runs a deeply recursive task on a daemon thread with the given stack size. */
+    public static void startWithStack(String name, long stackBytes, FutureTask<?> task) {
+        var thread = new Thread(null, task, name, stackBytes);
+        thread.setDaemon(true);
+        thread.start();
+    }
 
     /** Returns a factory for a pool that is created elsewhere, or for a thread that is started later. */
     public static ThreadFactory factory(String name) {

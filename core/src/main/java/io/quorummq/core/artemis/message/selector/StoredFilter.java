@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.selector;
 
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Threads;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -50,7 +51,7 @@ public final class StoredFilter implements Filter {
             return filter;
         });
         if (isDeep) {
-            new Thread(null, parsing, "quorummq-filter-parser", PARSER_STACK_BYTES).start();
+            Threads.startWithStack("quorummq-filter-parser", PARSER_STACK_BYTES, parsing);
         } else {
             parsing.run();
         }

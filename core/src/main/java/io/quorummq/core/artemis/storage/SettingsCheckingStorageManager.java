@@ -25,7 +25,6 @@ import org.apache.activemq.artemis.core.persistence.config.PersistedAddressSetti
 import org.apache.activemq.artemis.core.persistence.config.PersistedAddressSettingJSON;
 import org.apache.activemq.artemis.core.persistence.config.PersistedConnector;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
-import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageManager;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
 import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
@@ -35,7 +34,7 @@ import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
  * which would not start with them. They stay in the journal until they are removed. A security setting is never withheld,
  * because a more generous one would then apply.
  */
-public class SettingsCheckingStorageManager extends JournalStorageManager {
+public class SettingsCheckingStorageManager extends EngineStorageManager {
     private static final String ADDRESS_SETTING = "address-setting";
     private static final String CONNECTOR = "connector";
 
@@ -43,13 +42,7 @@ public class SettingsCheckingStorageManager extends JournalStorageManager {
     private final Map<Setting, Long> withheldRecords = new ConcurrentHashMap<>();
 
     protected SettingsCheckingStorageManager(Storage.Engine engine, IOCriticalErrorListener errors) {
-        super(
-                engine.server().getConfiguration(),
-                engine.server().getCriticalAnalyzer(),
-                engine.server().getExecutorFactory(),
-                engine.server().getScheduledPool(),
-                engine.server().getIOExecutorFactory(),
-                errors);
+        super(engine.server(), errors);
         this.unreadable = engine.unreadableItems();
     }
 

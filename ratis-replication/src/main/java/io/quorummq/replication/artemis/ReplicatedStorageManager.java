@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
-import io.quorummq.core.artemis.storage.EngineStorageManager;
+import io.quorummq.core.artemis.storage.SettingsCheckingStorageManager;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
@@ -29,7 +29,7 @@ import org.apache.activemq.artemis.core.server.files.FileStoreMonitor;
 import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
 
 /** An Artemis storage manager that keeps the journals and large messages in replicated files. */
-final class ReplicatedStorageManager extends EngineStorageManager {
+final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     static final String MESSAGES = "journal";
     static final String BINDINGS = "bindings";
     private static final String LARGE_MESSAGES = "large";
@@ -45,7 +45,7 @@ final class ReplicatedStorageManager extends EngineStorageManager {
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
 
     ReplicatedStorageManager(Storage.Engine engine, FencingErrorListener errors, File local) {
-        super(engine.server(), errors);
+        super(engine, errors);
         this.local = local;
         this.firstId = Generation.ofIndex(errors.files().appliedIndex()).firstStorageId();
         // The page cache is still empty while the journal is loaded, so its share of the heap can be used.

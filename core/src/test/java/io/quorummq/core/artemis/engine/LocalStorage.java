@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.storage.EngineStorageManager;
+import io.quorummq.core.artemis.storage.SettingsCheckingStorageManager;
 import io.quorummq.core.artemis.storage.Storage;
 import java.io.File;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
@@ -18,7 +18,7 @@ final class LocalStorage implements Storage {
     @Override
     public StorageManager storageManager(Engine engine) {
         var server = engine.server();
-        var journals = new EngineStorageManager(server, engine.onCriticalError()) {
+        var journals = new SettingsCheckingStorageManager(engine, engine.onCriticalError()) {
             /**
              * Commits synchronously, because Artemis' own journal would buffer the commit until something else
              * is synced.

@@ -14,16 +14,19 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.testing.TestSeed;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -99,6 +102,34 @@ class MirrorTest {
         source.restart();
         assertThat(source.take("orders", 3)).containsExactlyInAnyOrder("soon", "later", LARGE);
         awaitBoth("orders", 0);
+    }
+
+    /** The first body is compressed to an ordinary message, and the second stays a large one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void compressedBytesArriveWhole(boolean isTunneled) throws Exception {
+        var mirror = "<mirror><property key=\"tunnel-core-messages\" value=\"" + isTunneled + "\"/></mirror>";
+        target = TestEngine.inMemory(Files.createDirectory(home.resolve("target")));
+        source = TestEngine.withBrokerXml(
+                Files.createDirectory(home.resolve("source")),
+                xml -> mirrorTo(target).apply(xml).replace("<mirror/>", mirror));
+        var noise = new byte[150_000];
+        new Random(TestSeed.get()).nextBytes(noise);
+
+        for (var body : List.of(new byte[150_000], Arrays.copyOf(noise, 600_000))) {
+            try (var producer = source.compressingCore();
+                    var sending = producer.createSession();
+                    var consumer = target.amqp();
+                    var receiving = consumer.createSession()) {
+                var message = sending.createBytesMessage();
+                message.writeBytes(body);
+                var mirrored = receiving.createConsumer(receiving.createQueue("files"));
+                sending.createProducer(sending.createQueue("files")).send(message);
+
+                assertThat(Arrays.mismatch(mirrored.receive(20_000).getBody(byte[].class), body))
+                        .isEqualTo(-1);
+            }
+        }
     }
 
     @Test

@@ -48,7 +48,7 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
                 return withText(head, text.get());
             }
         }
-        return convert(stored, stored.toCore());
+        return convert(stored, CoreMessageCopier.inflated(stored.toCore()));
     }
 
     private static ICoreMessage withEmptyText(ICoreMessage stored) {
@@ -95,9 +95,11 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         converted.reencode();
     }
 
-    /** Returns whether the consumer is another broker that accepts core messages tunneled in AMQP. */
+    /** Returns whether the consumer is another broker, and both ends of the link tunnel core messages in AMQP. */
     private static boolean acceptsCoreMessages(ServerConsumer consumer) {
         return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
+                && AmqpSupport.verifyCapabilities(
+                        link.getSender().getDesiredCapabilities(), CORE_MESSAGE_TUNNELING_SUPPORT)
                 && AmqpSupport.verifyOfferedCapabilities(link.getSender(), CORE_MESSAGE_TUNNELING_SUPPORT);
     }
 }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 
 /** Copies stored core messages so that they can be modified for one consumer. */
@@ -22,11 +23,27 @@ final class CoreMessageCopier {
         return copy;
     }
 
+    /**
+     * Returns the message with an uncompressed body. Artemis' AMQP converter would cut a compressed bytes message to its
+     * compressed length.
+     */
+    static ICoreMessage inflated(ICoreMessage stored) {
+        if (!stored.getBooleanProperty(Message.HDR_LARGE_COMPRESSED)) {
+            return stored;
+        }
+        var copy = withoutBody(stored);
+        copy.removeProperty(Message.HDR_LARGE_COMPRESSED);
+        var body = stored.getDataBuffer();
+        copy.getBodyBuffer().writeBytes(body, body.readableBytes());
+        return copy;
+    }
+
     /** Copies a message, omitting the body if it is a large message. */
     static ICoreMessage head(ICoreMessage stored) {
-        if (!stored.isLargeMessage()) {
-            return stored.copy();
-        }
+        return stored.isLargeMessage() ? withoutBody(stored) : stored.copy();
+    }
+
+    static CoreMessage withoutBody(ICoreMessage stored) {
         var head = new CoreMessage(stored.getMessageID(), 0);
         head.moveHeadersAndProperties(stored);
         return head;

@@ -92,7 +92,6 @@ final class SurrogateSanitizer {
         }
         var body = message.getDataBuffer();
         CoreEncodingValidator.checkBody(message.getType(), body);
-        copy.removeProperty(Message.HDR_LARGE_COMPRESSED); // The body has been decompressed.
         isRepaired |= copyBody(body, copy);
         // Return the copy of a large message in any case, so that its body file is not read twice.
         return isRepaired || message.isLargeMessage() ? copy : message;

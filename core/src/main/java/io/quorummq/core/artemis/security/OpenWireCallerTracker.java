@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.tenant.TenantName;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * who sent it. An interceptor sees each command first, on the same thread, and records the client.
  */
 public final class OpenWireCallerTracker {
-    private static final String INTERCEPTOR = "org.apache.activemq.artemis.core.protocol.openwire.OpenWireInterceptor";
     /** An ID that no credential can have. */
     private static final String NOBODY = "";
 
@@ -34,42 +32,21 @@ public final class OpenWireCallerTracker {
         this.consumerIds = new OpenWireConsumerClientIds(server, security);
     }
 
-    /**
-     * Returns an interceptor for all OpenWire commands, or an empty result if OpenWire is not on the class path. It is
-     * a dynamic proxy because this module does not depend on the OpenWire classes.
-     */
+    /** Returns an interceptor for all OpenWire commands, or an empty result if OpenWire is not on the class path. */
     public Optional<BaseInterceptor<?>> interceptor(UnsafeMessageInterceptor unsafe) {
-        try {
-            var kind = Class.forName(INTERCEPTOR);
-            return Optional.of((BaseInterceptor<?>) Proxy.newProxyInstance(
-                    kind.getClassLoader(),
-                    new Class<?>[] {kind},
-                    (proxy, method, arguments) -> intercept(proxy, method, arguments, unsafe)));
-        } catch (ClassNotFoundException e) {
-            return Optional.empty();
-        }
-    }
-
-    private Object intercept(Object proxy, Method method, Object[] arguments, UnsafeMessageInterceptor unsafe)
-            throws ReflectiveOperationException {
-        return switch (method.getName()) {
-            case "intercept" -> {
-                if (arguments[0].getClass().getSimpleName().equals("TransactionInfo")
-                        && arguments[1] instanceof SecurityAuth client) {
-                    LAST.set(new Command(client, OperationContextImpl.getContext()));
-                }
-                prefixClientId(arguments[0], (RemotingConnection) arguments[1]);
-                if (arguments[0].getClass().getSimpleName().equals("ConsumerInfo")) {
-                    consumerIds.complete(arguments[0], (RemotingConnection) arguments[1]);
-                }
-                unsafe.interceptOpenWire(arguments[0]);
-                OpenWireDuplicateBypass.inspect(arguments[0]);
-                yield true;
+        return OpenWire.interceptor((command, connection) -> {
+            if (command.getClass().getSimpleName().equals("TransactionInfo")
+                    && connection instanceof SecurityAuth client) {
+                LAST.set(new Command(client, OperationContextImpl.getContext()));
             }
-            case "equals" -> proxy == arguments[0];
-            case "hashCode" -> System.identityHashCode(proxy);
-            default -> getClass().getSimpleName();
-        };
+            prefixClientId(command, connection);
+            if (command.getClass().getSimpleName().equals("ConsumerInfo")) {
+                consumerIds.complete(command, connection);
+            }
+            unsafe.interceptOpenWire(command);
+            OpenWireDuplicateBypass.inspect(command);
+            return true;
+        });
     }
 
     /** Adds the tenant's prefix to the client ID, because Artemis keeps all client IDs in one namespace. */

@@ -41,7 +41,9 @@ public record MemoryBudget(long heapBytes, long nodeHeapBytes) {
         DUPLICATE_IDS(4),
 
         /** Messages of other shards' queues on their way to consumers, and replies on their way to other shards. */
-        MESSAGES_IN_TRANSIT(4);
+        MESSAGES_IN_TRANSIT(4),
+        /** Large bodies that are being converted or decompressed, or whose converted form is not yet sent. */
+        CONVERSIONS(25);
 
         private final int percent;
 

@@ -24,6 +24,7 @@ import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.state.ClientStateLimits;
+import io.quorummq.core.artemis.message.convert.OpenWireDispatcher;
 import io.quorummq.core.artemis.message.decode.UnsafeCorePacketGuard;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.artemis.message.selector.CoreSelectorInterceptor;
@@ -324,6 +325,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        OpenWireDispatcher.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         context.part(PluginEngine.class).open(plugins, configuration.shard());
         server.registerBrokerPlugins(rules(unsafe));

@@ -11,7 +11,7 @@ import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.message.convert.ConvertingCallback;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
-import io.quorummq.core.artemis.message.convert.LargeConversionLimiter;
+import io.quorummq.core.artemis.message.convert.DeliveryMemory;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
@@ -47,6 +47,7 @@ import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.tenant.TenantEngine;
+import io.quorummq.core.memory.ConversionMemory;
 import java.io.File;
 import java.util.Arrays;
 import java.util.List;
@@ -84,6 +85,7 @@ import org.apache.activemq.artemis.core.server.mirror.MirrorController;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQPluginRunnable;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +111,6 @@ final class EngineServer extends TenantSessionServer {
     private final DuplicateSendHandler repeatedSends;
     private final RequestIdTranslator requestIds = new RequestIdTranslator();
     private final SuspendedConsumers returning;
-    private final LargeConversionLimiter conversions;
     private final OpenWireDuplicateBypass duplicates;
     private final QueueLookup lookup;
     private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
@@ -139,8 +140,6 @@ final class EngineServer extends TenantSessionServer {
         this.context = context;
         this.repeatedSends =
                 new DuplicateSendHandler(this, answers, context.budget(), context.clock(), security.owners()::isRemote);
-        this.conversions =
-                new LargeConversionLimiter(new BodySizeLimit(context.budget()).convertedBytesMax(), BodySizeLimit::of);
         this.duplicates = new OpenWireDuplicateBypass(
                 ref -> context.part(RewindEngine.class).isRewound(ref));
         this.paging = new PagingMemory(context.budget(), unpagedIdleMessages, this::getScheduledPool);
@@ -452,7 +451,7 @@ final class EngineServer extends TenantSessionServer {
     }
 
     @Override
-    SessionCallback wrapCallback(SessionCallback callback) {
+    SessionCallback wrapCallback(SessionCallback callback, RemotingConnection connection) {
         UnconvertibleMessageHandler unconvertible = (consumer, ref, reason) -> {
             if (consumer instanceof RemoteConsumer remote) {
                 remote.onUnconvertible(ref, reason);
@@ -460,6 +459,10 @@ final class EngineServer extends TenantSessionServer {
                 unreadable.handleUnconvertible(consumer, ref, reason);
             }
         };
+        var conversions = new DeliveryMemory(
+                ConversionMemory.ofThisProcess(),
+                new BodySizeLimit(context.budget())::canAccept,
+                connection.getTransportConnection());
         return new ConvertingCallback(
                 callback, unconvertible, requestIds, attempts, returning::suspend, conversions, duplicates);
     }

@@ -57,7 +57,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
     }
 
     /** Wraps a protocol's session callback. The session delivers messages through the returned callback. */
-    abstract SessionCallback wrapCallback(SessionCallback callback);
+    abstract SessionCallback wrapCallback(SessionCallback callback, RemotingConnection connection);
 
     abstract RequestIdTranslator requestIds();
 
@@ -125,7 +125,9 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
         // Artemis' own MQTT handler commits every send and acknowledgement, but the one that replaces it does not.
         var isMqtt = connection instanceof MQTTConnection;
         // The client's own shard converts the messages of a delegated login.
-        var converting = callback == null || connection instanceof DelegatedLogin ? callback : wrapCallback(callback);
+        var converting = callback == null || connection instanceof DelegatedLogin
+                ? callback
+                : wrapCallback(callback, connection);
         callBrokerSessionPlugins(plugin -> plugin.beforeCreateSession(
                 name,
                 username,

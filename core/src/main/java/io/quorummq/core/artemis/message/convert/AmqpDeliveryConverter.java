@@ -4,8 +4,6 @@ package io.quorummq.core.artemis.message.convert;
 import static org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport.CORE_MESSAGE_TUNNELING_SUPPORT;
 
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
-import java.nio.ByteBuffer;
-import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -16,14 +14,9 @@ import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.apache.activemq.artemis.protocol.amqp.converter.CoreAmqpConverter;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
-import org.apache.activemq.artemis.reader.TextMessageUtil;
-import org.apache.qpid.proton.amqp.messaging.AmqpValue;
-import org.apache.qpid.proton.codec.EncodingCodes;
 
 /** Converts a stored message for an AMQP consumer. */
 final class AmqpDeliveryConverter implements DeliveryConverter {
-    private static final int EMPTY_STRING_BYTES = 2;
-
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
         if (stored instanceof AMQPMessage amqp) {
@@ -35,40 +28,19 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         if (acceptsCoreMessages(consumer)) {
             return stored;
         }
-        if (stored.toCore().getType() == Message.OBJECT_TYPE) {
-            CoreEncodingValidator.checkBody(Message.OBJECT_TYPE, stored.toCore().getDataBuffer());
+        var large = LargeCoreBody.of(stored.toCore(), WireFormat.AMQP);
+        if (large.isPresent()) {
+            var head = convert(stored, large.get().head());
+            // The properties of a core message can ask for no body.
+            return head.getBody() == null
+                    ? head
+                    : PreparedAmqpMessage.of(head, large.get().convert());
         }
-        if (LargeText.isBodyOf(stored.toCore())) {
-            var head = convert(stored, withEmptyText(stored.toCore()));
-            // The properties of a core message can ask for another kind of body, and for a footer.
-            var text = head.getBody() instanceof AmqpValue && head.getFooter() == null
-                    ? LargeText.of(stored.toCore())
-                    : Optional.<LargeText>empty();
-            if (text.isPresent()) {
-                return withText(head, text.get());
-            }
+        var content = CoreMessageCopier.inflated(stored.toCore());
+        if (content.getType() == Message.OBJECT_TYPE) {
+            CoreEncodingValidator.checkBody(Message.OBJECT_TYPE, content.getDataBuffer());
         }
-        return convert(stored, CoreMessageCopier.inflated(stored.toCore()));
-    }
-
-    private static ICoreMessage withEmptyText(ICoreMessage stored) {
-        var head = CoreMessageCopier.head(stored);
-        TextMessageUtil.writeBodyText(head.getBodyBuffer(), SimpleString.of(""));
-        return head;
-    }
-
-    /** Replaces the empty string with which the encoding of the head ends. */
-    private static AMQPMessage withText(AMQPMessage head, LargeText text) {
-        var encoded = BodySections.read(head, sections -> {
-            var start = sections.remaining() - EMPTY_STRING_BYTES;
-            var whole = ByteBuffer.allocate(Math.addExact(start + Byte.BYTES + Integer.BYTES, text.bytes()));
-            sections.get(whole.array(), 0, start);
-            text.writeTo(whole.position(start).put(EncodingCodes.STR32).putInt(text.bytes()));
-            return whole.array();
-        });
-        var message = new AMQPStandardMessage(head.getMessageFormat(), encoded, null);
-        message.setMessageID(head.getMessageID());
-        return message;
+        return convert(stored, content);
     }
 
     private static AMQPMessage convert(Message stored, ICoreMessage content) throws Exception {
@@ -96,7 +68,7 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
     }
 
     /** Returns whether the consumer is another broker, and both ends of the link tunnel core messages in AMQP. */
-    private static boolean acceptsCoreMessages(ServerConsumer consumer) {
+    static boolean acceptsCoreMessages(ServerConsumer consumer) {
         return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
                 && AmqpSupport.verifyCapabilities(
                         link.getSender().getDesiredCapabilities(), CORE_MESSAGE_TUNNELING_SUPPORT)

@@ -24,7 +24,7 @@ final class AmqpMessageCopy extends AMQPStandardMessage {
         };
     }
 
-    private static byte[] bytes(ReadableBuffer encoded) {
+    static byte[] bytes(ReadableBuffer encoded) {
         var bytes = new byte[encoded.remaining()];
         encoded.get(bytes);
         if (encoded instanceof NettyReadable pooled) {

@@ -27,12 +27,12 @@ public final class BodySections {
      * @throws UnsafeEncodingException if the body is nested too deeply or has too many values
      */
     public static List<Section> of(AMQPMessage message) {
-        return read(message, encoded -> decoded(encoded, false));
+        return read(message, encoded -> afterHead(encoded, false));
     }
 
     /** Returns the body sections, followed by the footer if there is one. */
     static List<Section> withFooter(AMQPMessage message) {
-        return read(message, encoded -> decoded(encoded, true));
+        return read(message, encoded -> afterHead(encoded, true));
     }
 
     /**
@@ -51,8 +51,12 @@ public final class BodySections {
         }
     }
 
-    private static List<Section> decoded(ReadableBuffer encoded, boolean withFooter) {
+    private static List<Section> afterHead(ReadableBuffer encoded, boolean withFooter) {
         AmqpEncodingValidator.skipHead(encoded);
+        return decoded(encoded, withFooter);
+    }
+
+    static List<Section> decoded(ReadableBuffer encoded, boolean withFooter) {
         AmqpEncodingValidator.checkBody(encoded);
         var decoder = TLSEncode.getDecoder();
         var found = new ArrayList<Section>();

@@ -9,7 +9,6 @@ import org.apache.activemq.artemis.core.protocol.core.impl.CoreSessionCallback;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
@@ -23,7 +22,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final UnconvertibleMessageHandler setAside;
     private final DeliveryAttemptTracker attempts;
     private final Predicate<ServerConsumer> kept;
-    private final LargeConversionLimiter conversions;
+    private final DeliveryMemory conversions;
     private final OpenWireDuplicateBypass duplicates;
     private final DeliveryConverter form;
     private final BrowserEndMarkers browserEnds = new BrowserEndMarkers();
@@ -40,7 +39,7 @@ public final class ConvertingCallback implements SessionCallback {
             RequestIdTranslator ids,
             DeliveryAttemptTracker attempts,
             Predicate<ServerConsumer> kept,
-            LargeConversionLimiter conversions,
+            DeliveryMemory conversions,
             OpenWireDuplicateBypass duplicates) {
         this.duplicates = duplicates;
         this.conversions = conversions;
@@ -59,9 +58,7 @@ public final class ConvertingCallback implements SessionCallback {
             return 0;
         }
         var stored = ref.getMessage();
-        return stored instanceof AMQPMessage && session instanceof AMQPSessionCallback
-                ? send(ref, stored, consumer, deliveryCount)
-                : conversions.run(stored, () -> send(ref, stored, consumer, deliveryCount));
+        return conversions.deliver(consumer, stored, session, () -> send(ref, stored, consumer, deliveryCount));
     }
 
     private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
@@ -73,7 +70,12 @@ public final class ConvertingCallback implements SessionCallback {
             setAside.handleUnconvertible(consumer, ref, e);
             return 0;
         }
-        return session.sendMessage(shown, consumer, deliveryCount);
+        return WireFormat.of(consumer) == WireFormat.OPENWIRE
+                ? OpenWireDispatcher.dispatch(
+                        shown.getMessage(),
+                        conversions.transport(),
+                        () -> session.sendMessage(shown, consumer, deliveryCount))
+                : session.sendMessage(shown, consumer, deliveryCount);
     }
 
     private static MessageReference convertedReference(MessageReference ref, Message stored, Message shown) {
@@ -118,7 +120,7 @@ public final class ConvertingCallback implements SessionCallback {
     @Override
     public boolean hasCredits(ServerConsumer consumer, MessageReference ref) {
         browserEnds.offered(consumer);
-        return session.hasCredits(consumer, ref);
+        return session.hasCredits(consumer, ref) && conversions.admits(consumer, ref);
     }
 
     @Override

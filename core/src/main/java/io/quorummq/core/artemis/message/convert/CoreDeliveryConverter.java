@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,15 +50,38 @@ final class CoreDeliveryConverter implements DeliveryConverter {
     }
 
     @Override
-    public Message of(Message stored, ServerConsumer consumer) throws ConversionException {
-        return DeliveryModes.core(stored, stored instanceof AMQPMessage amqp ? converted(amqp) : stored);
+    public Message of(Message stored, ServerConsumer consumer) throws ConversionException, IOException {
+        var format = WireFormat.of(consumer);
+        return DeliveryModes.core(
+                stored, stored instanceof AMQPMessage amqp ? ofAmqp(amqp, format) : ofCore(stored.toCore(), format));
     }
 
-    private ICoreMessage converted(AMQPMessage message) throws ConversionException {
+    private static ICoreMessage ofCore(ICoreMessage message, WireFormat format) throws IOException {
+        var large = LargeCoreBody.of(message, format);
+        if (large.isPresent()) {
+            return PreparedMessage.of(large.get().head(), large.get().convert(), format);
+        }
+        var type = message.getType();
+        if (format == WireFormat.OPENWIRE
+                && (type == Message.MAP_TYPE || type == Message.STREAM_TYPE || type == Message.OBJECT_TYPE)) {
+            CoreEncodingValidator.checkBody(type, message.getDataBuffer());
+        }
+        return message;
+    }
+
+    private ICoreMessage ofAmqp(AMQPMessage message, WireFormat format) throws ConversionException, IOException {
+        var large = LargeAmqpBody.of(message);
+        if (large.isEmpty()) {
+            return converted(message, BodySections.withFooter(message));
+        }
+        var head = converted(message, large.get().placeholder());
+        return PreparedMessage.of(head, large.get().convert(head.getType(), format), format);
+    }
+
+    private ICoreMessage converted(AMQPMessage message, List<Section> sections) throws ConversionException {
         message.getPropertyNames(); // Forces the properties to be decoded.
         var properties = AMQPMessageBrokerAccessor.getDecodedApplicationProperties(message);
         var annotations = AMQPMessageBrokerAccessor.getDecodedMessageAnnotations(message);
-        var sections = BodySections.withFooter(message);
         var body = body(sections.stream()
                 .filter(section -> !(section instanceof Footer))
                 .toList());
@@ -86,6 +111,8 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         if (bytesType != null) {
             converted.putStringProperty(ContentTypes.JMS_PROPERTY, bytesType.toString());
         }
+        // With this property, Artemis would decompress the body to whatever size another property declares.
+        converted.removeProperty(Message.HDR_LARGE_COMPRESSED);
         // STOMP and OpenWire consumers would otherwise see this property.
         converted.removeProperty(InternalProperties.ENQUEUED);
         if (head != null && head.getMessageId() != null) {

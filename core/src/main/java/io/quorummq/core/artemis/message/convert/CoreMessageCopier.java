@@ -28,7 +28,7 @@ final class CoreMessageCopier {
      * compressed length.
      */
     static ICoreMessage inflated(ICoreMessage stored) {
-        if (!stored.getBooleanProperty(Message.HDR_LARGE_COMPRESSED)) {
+        if (!StoredBody.isCompressed(stored)) {
             return stored;
         }
         var copy = withoutBody(stored);

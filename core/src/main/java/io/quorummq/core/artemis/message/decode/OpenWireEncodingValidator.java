@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.decode;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -36,17 +37,17 @@ final class OpenWireEncodingValidator {
     private final String part;
     private long values;
 
-    private OpenWireEncodingValidator(byte[] bytes, int offset, int length, String part) {
-        this.in = new DataInputStream(new ByteArrayInputStream(bytes, offset, length));
+    private OpenWireEncodingValidator(InputStream bytes, String part) {
+        this.in = new DataInputStream(bytes);
         this.part = part;
     }
 
     static void checkProperties(byte[] bytes, int offset, int length) throws IOException {
-        new OpenWireEncodingValidator(bytes, offset, length, "the properties").map(0);
+        new OpenWireEncodingValidator(new ByteArrayInputStream(bytes, offset, length), "the properties").map(0);
     }
 
-    static void checkBody(int type, byte[] bytes, int offset, int length) throws IOException {
-        var body = new OpenWireEncodingValidator(bytes, offset, length, BODY);
+    static void checkBody(int type, InputStream bytes) throws IOException {
+        var body = new OpenWireEncodingValidator(bytes, BODY);
         switch (type) {
             case MAP_MESSAGE -> body.map(0);
             case STREAM_MESSAGE -> body.stream();
@@ -56,26 +57,36 @@ final class OpenWireEncodingValidator {
     }
 
     /**
-     * Checks a compressed body. A compressed bytes message starts with its uncompressed length, for which Artemis
+     * Checks a compressed body and returns its full size. A compressed bytes message starts with its uncompressed length, for which Artemis
      * allocates memory.
      */
-    static void checkCompressedBody(int type, byte[] bytes, int offset, int length, int bytesMax) throws IOException {
+    static int checkCompressedBody(int type, byte[] bytes, int offset, int length, int bytesMax) throws IOException {
         InputStream compressed = new ByteArrayInputStream(bytes, offset, length);
         if (type == BYTES_MESSAGE) {
             var claimed = new DataInputStream(compressed).readInt();
             if (claimed > bytesMax) {
                 throw UnsafeEncodingException.tooLong(BODY, claimed, bytesMax);
             }
-            return;
+            return claimed;
         }
+        int size;
         try (var inflater = new InflaterInputStream(compressed)) {
-            var body = inflater.readNBytes(bytesMax);
-            if (inflater.read() >= 0) {
-                throw new UnsafeEncodingException(
-                        "the compressed body is too large; allowed: up to " + bytesMax + " bytes after decompression");
-            }
-            checkBody(type, body, 0, body.length);
+            size = (int) inflater.skip(bytesMax + 1L);
         }
+        if (size > bytesMax) {
+            throw new UnsafeEncodingException(
+                    "the compressed body is too large; allowed: up to " + bytesMax + " bytes after decompression");
+        }
+        compressed.reset();
+        try (var inflater = new InflaterInputStream(compressed) {
+            @Override
+            public int available() {
+                return size - (int) inf.getBytesWritten();
+            }
+        }) {
+            checkBody(type, new BufferedInputStream(inflater));
+        }
+        return size;
     }
 
     private void map(int depth) throws IOException {

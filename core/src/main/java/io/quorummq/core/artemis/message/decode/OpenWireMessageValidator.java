@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.decode;
 
+import io.quorummq.core.artemis.message.OpenWire;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -76,11 +79,25 @@ final class OpenWireMessageValidator {
         var array = (byte[]) data.invoke(bytes);
         var from = (int) offset.invoke(bytes);
         var size = (int) length.invoke(bytes);
+        var fullSize = size;
         if ((boolean) isCompressed.invoke(message)) {
-            OpenWireEncodingValidator.checkCompressedBody(kind, array, from, size, inflatedBytesMax);
+            fullSize = OpenWireEncodingValidator.checkCompressedBody(kind, array, from, size, inflatedBytesMax);
         } else {
-            OpenWireEncodingValidator.checkBody(kind, array, from, size);
+            OpenWireEncodingValidator.checkBody(kind, new ByteArrayInputStream(array, from, size));
         }
+        if (fullSize > OpenWire.INLINE_BODY_BYTES_MAX) {
+            detachBody(message, size == array.length ? array : Arrays.copyOfRange(array, from, from + size));
+        }
+    }
+
+    /** Hides a large body from Artemis' converter, which would hold about ten times its size. */
+    private void detachBody(Object message, byte[] body) throws ReflectiveOperationException {
+        // The message remembers its size, which the producer's flow control needs unchanged.
+        messageClass.getMethod("getSize").invoke(message);
+        messageClass.getMethod("setContent", content.getReturnType()).invoke(message, (Object) null);
+        var setProperty = messageClass.getMethod("setProperty", String.class, Object.class);
+        setProperty.invoke(message, OpenWire.RAW_BODY.toString(), body);
+        setProperty.invoke(message, OpenWire.COMPRESSED, isCompressed.invoke(message));
     }
 
     private void markRejected(Object message, String reason) throws ReflectiveOperationException {

@@ -3,10 +3,13 @@ package io.quorummq.core.artemis.message.selector;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.convert.BodySections;
+import io.quorummq.core.artemis.message.convert.StoredBody;
+import io.quorummq.core.memory.ConversionMemory;
 import java.io.StringReader;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.selector.filter.FilterException;
 import org.apache.activemq.artemis.selector.filter.Filterable;
@@ -23,6 +26,7 @@ import org.xml.sax.helpers.DefaultHandler;
 public final class XPathSelector extends JAXPXPathEvaluator {
     private static final int ELEMENT_DEPTH_MAX = 500;
     private static final int ENTITY_CHARACTERS_MAX = 1_000_000;
+    private static final int DOCUMENT_BYTES_PER_BYTE = 16;
 
     private XPathSelector(String expression) {
         super(expression, newParser());
@@ -54,8 +58,12 @@ public final class XPathSelector extends JAXPXPathEvaluator {
     /** Artemis would decode an AMQP body without checking it first. */
     @Override
     public boolean evaluate(Filterable message) throws FilterException {
-        if (!ArtemisFields.FILTERED_MESSAGE.existsIn(message)
-                || !(ArtemisFields.FILTERED_MESSAGE.get(message) instanceof AMQPStandardMessage amqp)) {
+        var filtered =
+                ArtemisFields.FILTERED_MESSAGE.existsIn(message) ? ArtemisFields.FILTERED_MESSAGE.get(message) : null;
+        if (filtered instanceof ICoreMessage core && !core.isLargeMessage()) {
+            return evaluateCore(core);
+        }
+        if (!(filtered instanceof AMQPStandardMessage amqp)) {
             return super.evaluate(message);
         }
         try {
@@ -67,5 +75,16 @@ public final class XPathSelector extends JAXPXPathEvaluator {
         } catch (RuntimeException undecodable) {
             return false;
         }
+    }
+
+    /** A small compressed body can hold a document of any size. One that is too large never matches, like a large message. */
+    private boolean evaluateCore(ICoreMessage message) {
+        var memory = ConversionMemory.ofThisProcess();
+        var bytes = DOCUMENT_BYTES_PER_BYTE * StoredBody.unreadBytes(message);
+        return bytes <= memory.bytesMax()
+                && memory.compute(bytes, () -> {
+                    var text = message.getStringBody();
+                    return text != null && evaluate(text);
+                });
     }
 }

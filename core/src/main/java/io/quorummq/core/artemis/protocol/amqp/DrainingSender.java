@@ -3,6 +3,9 @@ package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.ConvertedMessageReference;
+import io.quorummq.core.artemis.message.convert.DeliveryMemory;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -35,6 +38,8 @@ final class DrainingSender extends ProtonServerSenderContext {
      * This is needed because a queue checks for credit before it evaluates the selector.
      */
     private static final int FRUITLESS_ROUNDS_MAX = 1_000;
+
+    private static final Duration MEMORY_PAUSE = Duration.ofMillis(25);
 
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final SettledAckBatcher acks;
@@ -155,6 +160,14 @@ final class DrainingSender extends ProtonServerSenderContext {
             isDraining = false;
         } else if (messageWriter.isWriting()) {
             afterDelivery = this::deliver;
+        } else if (sender.getCredit() > 0
+                && DeliveryMemory.isAwaitedBy(getBrokerConsumer())
+                && fruitlessRounds < FRUITLESS_ROUNDS_MAX) {
+            fruitlessRounds = sender.getCredit() == creditBefore ? fruitlessRounds + 1 : 0;
+            BackgroundTasks.after(
+                    connection.getProtocolManager().getServer().getScheduledPool(),
+                    MEMORY_PAUSE,
+                    () -> connection.runLater(this::deliver));
         } else if (connection.flowControl(() -> connection.runLater(this::deliver))) {
             fruitlessRounds = sender.getCredit() == creditBefore ? fruitlessRounds + 1 : 0;
             if (isMoreLikely && sender.getCredit() > 0 && fruitlessRounds < FRUITLESS_ROUNDS_MAX) {

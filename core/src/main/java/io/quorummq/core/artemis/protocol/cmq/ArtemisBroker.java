@@ -41,6 +41,7 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.QueueManagement;
+import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -464,7 +465,10 @@ public final class ArtemisBroker implements Broker {
         gate.rules().rate().admit(TrafficClass.RECEIVE, Duration.ZERO);
         return gate.rules()
                 .tenant()
-                .countWhileWaiting(wait, () -> gate.receiver().receive(max, wait, visibility));
+                .countWhileWaiting(
+                        wait,
+                        () -> new ReservingReader(gate, ConversionMemory.ofThisProcess())
+                                .receive(max, wait, visibility));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.artemis.feature.remote.MqttShards;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
+import io.quorummq.core.artemis.message.convert.DeferredWriter;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Sends the messages of one connection's subscriptions, and handles their acknowledgements. Each packet gets its id from
  * the {@link OutgoingPackets} of the session, so Artemis stores none of its own.
  */
-final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShards.Subscriber {
+final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShards.Subscriber, DeferredWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MqttDeliveryHandler.class);
 
     /** The maximum size of the messages that are waiting for journal writes before they are sent. */
@@ -165,6 +166,11 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
                     e);
         }
         return 1;
+    }
+
+    @Override
+    public void afterWrites(Runnable step) {
+        writer.afterWrites(step);
     }
 
     private static OutgoingPackets.MessageKey keyOf(MessageReference ref, ServerConsumer consumer) {

@@ -12,6 +12,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.artemis.message.convert.MqttFields;
+import io.quorummq.core.artemis.message.convert.PreparedMessage;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -87,6 +88,9 @@ final class PublishEncoder {
     }
 
     private static ByteBuf payloadOf(ICoreMessage message) {
+        if (message instanceof PreparedMessage prepared) {
+            return prepared.bodyBetween(new byte[0], new byte[0]);
+        }
         var body = message.getDataBuffer();
         if (message.getType() != Message.TEXT_TYPE) {
             return ByteBufAllocator.DEFAULT.directBuffer(body.readableBytes()).writeBytes(body.byteBuf());

@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.limit.OpenTransaction;
 import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
+import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -577,10 +578,12 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean noAutoCreateQueue,
             RoutingContext context)
             throws Exception {
-        var admitted = sendRules.admit(tx, address, routing, message);
-        return admitted.isEmpty()
-                ? RoutingStatus.OK
-                : super.send(tx, admitted.get(), routing, message, direct, sender, noAutoCreateQueue, context);
+        return IncomingBody.route(this, message, whole -> {
+            var admitted = sendRules.admit(tx, address, routing, whole);
+            return admitted.isEmpty()
+                    ? RoutingStatus.OK
+                    : super.send(tx, admitted.get(), routing, whole, direct, sender, noAutoCreateQueue, context);
+        });
     }
 
     private OpenTransaction track(Transaction transaction) {

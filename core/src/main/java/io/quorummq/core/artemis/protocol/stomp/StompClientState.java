@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.message.convert.IncomingBody;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -95,7 +96,7 @@ final class StompClientState {
         // Artemis would confirm a message for an unknown transaction, and discard it.
         transactions.requireOpenIfNamed(request);
         destinations.prepareSend(request);
-        var error = artemis.onSend(request);
+        var error = IncomingBody.send(request, artemis);
         var rejection = error == null
                 ? Optional.<ActiveMQException>empty()
                 : limits.of(connection).takeRejectedSend();

@@ -1,19 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
+import io.netty.buffer.ByteBufUtil;
 import io.quorummq.core.artemis.message.convert.ContentTypes;
 import io.quorummq.core.artemis.message.convert.InternalProperties;
+import io.quorummq.core.artemis.message.convert.PreparedMessage;
 import io.quorummq.core.artemis.storage.message.MessageBody;
+import java.util.Arrays;
 import java.util.Base64;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.buffers.impl.ChannelBufferWrapper;
 import org.apache.activemq.artemis.core.protocol.stomp.Stomp;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
 import org.apache.activemq.artemis.core.protocol.stomp.StompSubscription;
 import org.apache.activemq.artemis.core.protocol.stomp.StompUtils;
 import org.apache.activemq.artemis.core.protocol.stomp.StompVersions;
+import org.apache.activemq.artemis.core.protocol.stomp.v10.StompFrameV10;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.apache.activemq.artemis.reader.MessageUtil;
@@ -85,7 +90,24 @@ final class StompMessageFrameFactory {
             collector.addHeader(MessageUtil.JMSXGROUPID, message.getGroupID().toString());
         }
         StompUtils.copyStandardHeadersFromMessageToFrame(message, collector, deliveryCount);
-        return frame;
+        return message instanceof PreparedMessage prepared ? withBody(frame, prepared) : frame;
+    }
+
+    /** Returns a frame that is already encoded, because Artemis would copy the body into one array. */
+    private static StompFrame withBody(StompFrame head, PreparedMessage message) {
+        byte[] empty;
+        try {
+            empty = ByteBufUtil.getBytes(head.toActiveMQBuffer().byteBuf());
+        } catch (Exception e) {
+            throw new IllegalStateException("Failed to encode the headers of message " + message.getMessageID(), e);
+        }
+        return new StompFrame(head.getCommand(), head.getHeadersMap(), null) {
+            {
+                var start = Arrays.copyOf(empty, empty.length - END_OF_FRAME.length);
+                buffer = new ChannelBufferWrapper(message.bodyBetween(start, END_OF_FRAME));
+                size = buffer.writerIndex();
+            }
+        };
     }
 
     /**
@@ -117,6 +139,13 @@ final class StompMessageFrameFactory {
     }
 
     private static void setBody(StompFrame frame, ICoreMessage message) {
+        if (message instanceof PreparedMessage prepared) {
+            // In version 1.0, the length marks a body as bytes.
+            if (!(frame instanceof StompFrameV10) || !isOneString(prepared.getDataBuffer())) {
+                frame.addHeader(Stomp.Headers.CONTENT_LENGTH, Integer.toString(prepared.bodyBytes()));
+            }
+            return;
+        }
         switch (message.getType()) {
             case Message.TEXT_TYPE, Message.MAP_TYPE, Message.STREAM_TYPE, Message.OBJECT_TYPE -> {
                 var body = MessageBody.of(message);

@@ -1,21 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
+import io.quorummq.core.artemis.message.convert.ConversionCost;
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.memory.MemoryBudget;
-import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
-import org.apache.activemq.artemis.protocol.amqp.broker.ProtonProtocolManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Prevents message bodies that could exhaust the heap from being loaded into memory. The body of a large message is a
- * file of arbitrary length. It is streamed to clients of the producer's protocol, but must be read in full for all
+ * file of arbitrary length. Core and AMQP stream their own messages, but it is converted in memory for all
  * others. A message that is too large for that stays in its queue, without blocking other messages, until a suitable
  * client consumes it.
  */
@@ -23,6 +21,9 @@ public final class BodySizeLimit implements ActiveMQServerMessagePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(BodySizeLimit.class);
 
     private static final long CMQ_BYTES_MAX = 16 << 20;
+
+    /** Covers the stored properties, and the last network read of a frame, which may exceed the limit for frames. */
+    private static final long MARGIN_BYTES = 1 << 20;
 
     private final MemoryBudget budget;
 
@@ -43,30 +44,22 @@ public final class BodySizeLimit implements ActiveMQServerMessagePlugin {
         return Math.min(CMQ_BYTES_MAX, budget.nodeHeapBytes() / 64);
     }
 
-    /** Returns the maximum body size for a client whose protocol differs from the producer's. */
+    /**
+     * Returns the maximum {@linkplain ConversionCost#countedBytes size} of a converted body. No OpenWire, STOMP or MQTT frame is
+     * larger, so these protocols can receive whatever they have sent.
+     */
     public long convertedBytesMax() {
-        return budget.heapBytes() / 8;
+        return budget.nodeHeapBytes() / 8;
     }
 
     /** Returns how much additional memory reading the message's body would take. */
     public static long of(Message message) {
-        var stored = message.isLargeMessage() ? message.getWholeMessageSize() : 0;
-        return message instanceof ICoreMessage core ? Math.max(stored, inflated(core)) : stored;
-    }
-
-    /**
-     * Returns the uncompressed size that the producer declared for a compressed body, which is what Artemis allocates.
-     */
-    private static long inflated(ICoreMessage message) {
-        return Boolean.TRUE.equals(message.getObjectProperty(Message.HDR_LARGE_COMPRESSED))
-                        && message.getObjectProperty(Message.HDR_LARGE_BODY_SIZE) instanceof Number size
-                ? size.longValue()
-                : 0;
+        return StoredBody.unreadBytes(message);
     }
 
     /** Returns whether the message is small enough for a CMQ caller. */
     public boolean fitsCmq(MessageReference ref) {
-        return fits(ref, cmqBytesMax(), "CMQ callers");
+        return fits(ref, of(ref.getMessage()), cmqBytesMax(), "CMQ callers");
     }
 
     /** Returns whether a CMQ response with bodies of this total size is full and should get no more messages. */
@@ -76,15 +69,16 @@ public final class BodySizeLimit implements ActiveMQServerMessagePlugin {
 
     @Override
     public boolean canAccept(ServerConsumer consumer, MessageReference ref) {
-        var protocol = consumer.getConnectionProtocolName();
-        var own = ref.getMessage() instanceof AMQPMessage
-                ? ProtonProtocolManagerFactory.AMQP_PROTOCOL_NAME
-                : ActiveMQClient.DEFAULT_CORE_PROTOCOL;
-        return own.equals(protocol) || fits(ref, convertedBytesMax(), protocol + " clients");
+        var bytes = ConversionCost.of(ref, consumer).countedBytes();
+        return bytes == 0
+                || fits(
+                        ref,
+                        bytes,
+                        convertedBytesMax() + MARGIN_BYTES,
+                        consumer.getConnectionProtocolName() + " clients");
     }
 
-    private static boolean fits(MessageReference ref, long bytesMax, String readers) {
-        var bytes = of(ref.getMessage());
+    private static boolean fits(MessageReference ref, long bytes, long bytesMax, String readers) {
         if (bytes <= bytesMax) {
             return true;
         }

@@ -2,8 +2,10 @@
 package io.quorummq.core.artemis.storage.message;
 
 import io.quorummq.core.artemis.message.convert.BodySections;
+import io.quorummq.core.artemis.message.convert.ConversionCost;
 import io.quorummq.core.artemis.message.convert.JsonValueRenderer;
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
+import io.quorummq.core.memory.ConversionMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +42,12 @@ public record MessageBody(String text, boolean isBase64) {
     private static final Logger LOG = LoggerFactory.getLogger(MessageBody.class);
     private static final MessageBody EMPTY = new MessageBody("", false);
 
+    /** Reads the body. A large one waits for the memory that this takes. */
     public static MessageBody of(Message message) {
+        return ConversionMemory.ofThisProcess().compute(ConversionCost.ofDecoding(message), () -> read(message));
+    }
+
+    private static MessageBody read(Message message) {
         try {
             return message instanceof AMQPMessage amqp ? ofSections(BodySections.of(amqp)) : ofCore(message.toCore());
         } catch (RuntimeException e) {

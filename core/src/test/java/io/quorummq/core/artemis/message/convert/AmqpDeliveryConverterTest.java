@@ -17,6 +17,7 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMess
 import org.apache.activemq.artemis.core.persistence.impl.nullpm.NullStorageManager;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.junit.jupiter.api.Test;
@@ -32,26 +33,35 @@ final class AmqpDeliveryConverterTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "a"})
     void surrogatesAreHandledWhereverThePiecesEnd(String start) throws Exception {
-        var pairs = start + "\ud83d\ude00".repeat(40_000);
-        var stored = large(pairs + "\ud83d".repeat(40_000));
+        var pairs = start + "\ud83d\ude00".repeat(80_000);
+        var stored = large(pairs + "\ud83d".repeat(80_000));
         stored.putStringProperty("color", "red");
 
         var converted = convert(stored);
 
-        assertThat(textOf(converted)).isEqualTo(pairs + "\ufffd".repeat(40_000));
+        assertThat(textOf(converted)).isEqualTo(pairs + "\ufffd".repeat(80_000));
         assertThat(converted.getStringProperty("color")).isEqualTo("red");
         assertThat(converted.getMessageID()).isEqualTo(stored.getMessageID());
     }
 
     @Test
     void footerFollowsTheBody() throws Exception {
-        var stored = large("x".repeat(100_000));
+        var stored = large("x".repeat(200_000));
         stored.putStringProperty("JMS_AMQP_FT_signature", "signed");
 
         var converted = convert(stored);
 
-        assertThat(textOf(converted)).isEqualTo("x".repeat(100_000));
+        assertThat(textOf(converted)).isEqualTo("x".repeat(200_000));
         assertThat((Object) converted.getFooter().getValue()).isEqualTo(Map.of(Symbol.valueOf("signature"), "signed"));
+    }
+
+    @Test
+    void redeliveryHasItsCountAndTheWholeBody() throws Exception {
+        var sent = convert(large("x".repeat(200_000))).getSendBuffer(3, null);
+
+        var received = new AMQPStandardMessage(0, AmqpMessageCopy.bytes(sent), null);
+        assertThat(received.getHeader().getDeliveryCount().intValue()).isEqualTo(2);
+        assertThat(textOf(received)).isEqualTo("x".repeat(200_000));
     }
 
     @Test

@@ -7,13 +7,13 @@ import io.quorummq.core.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 final class BodySizeLimitTest {
-    /** Otherwise adding a shard would leave stored messages that no CMQ caller can receive. */
+    /** Otherwise adding a shard would leave stored messages that no client can receive. */
     @Test
-    void sizeOfCmqResponsesDoesNotDependOnTheNumberOfShards() {
+    void limitsDoNotDependOnTheNumberOfShards() {
         var ofOneShard = new BodySizeLimit(new MemoryBudget(512L << 20).dividedBy(8));
 
         assertThat(ofOneShard.fillsResponse(4 << 20)).isFalse();
         assertThat(ofOneShard.fillsResponse((4 << 20) + 1)).isTrue();
-        assertThat(ofOneShard.convertedBytesMax()).isEqualTo(8 << 20);
+        assertThat(ofOneShard.convertedBytesMax()).isEqualTo(64 << 20);
     }
 }

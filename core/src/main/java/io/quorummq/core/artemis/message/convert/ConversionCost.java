@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+
+/**
+ * What it takes to convert a message for one protocol.
+ *
+ * @param memoryBytes the most that the conversion holds at once
+ * @param countedBytes the size to which the limit for conversions applies
+ */
+public record ConversionCost(long memoryBytes, long countedBytes) {
+    private static final ConversionCost NONE = new ConversionCost(0, 0);
+
+    /** Smaller bodies need no reservation, because the number of threads limits their total. */
+    private static final int LARGE_BYTES_MIN = 256 << 10;
+
+    /** A body that is converted in pieces exists once, and text at most doubles. */
+    private static final int COPIES_IN_PIECES = 2;
+
+    /** A decoded text exists as a string, as core text of twice the size, and twice more while its buffer grows. */
+    private static final int COPIES_WHEN_DECODED = 8;
+
+    /** The objects for the values of a map or a list, for each stored byte and for the most values that are decoded. */
+    private static final int VALUE_BYTES_PER_BYTE = 32;
+
+    private static final long VALUE_BYTES_MAX = 100 << 20;
+
+    static boolean isLarge(Message message) {
+        return StoredBody.unreadBytes(message) >= LARGE_BYTES_MIN;
+    }
+
+    /** Returns the cost of a delivery. The first call for a large message and a protocol reads the start of its file. */
+    public static ConversionCost of(MessageReference ref, ServerConsumer consumer) {
+        var message = ref.getMessage();
+        if (!isLarge(message)) {
+            return NONE;
+        }
+        var format = WireFormat.of(consumer);
+        var isSentAsStored = message instanceof AMQPMessage
+                ? format == WireFormat.AMQP
+                : format == WireFormat.CORE || AmqpDeliveryConverter.acceptsCoreMessages(consumer);
+        if (isSentAsStored) {
+            return NONE;
+        }
+        var known = ref.getProtocolData(Known.class);
+        if (known == null) {
+            known = new Known(new ConcurrentHashMap<>());
+            ref.setProtocolData(Known.class, known);
+        }
+        return known.costs().computeIfAbsent(format, any -> measure(message, format));
+    }
+
+    private static ConversionCost measure(Message message, WireFormat format) {
+        var bytes = StoredBody.unreadBytes(message);
+        var counted = message instanceof AMQPMessage amqp
+                ? LargeAmqpBody.of(amqp).map(any -> bytes)
+                : LargeCoreBody.of(message.toCore(), format)
+                        .map(body -> body.hasText() ? bytes / Character.BYTES : bytes);
+        return counted.map(size -> new ConversionCost(COPIES_IN_PIECES * bytes, size))
+                .orElseGet(() -> new ConversionCost(COPIES_WHEN_DECODED * bytes + valueBytes(bytes), 2 * bytes));
+    }
+
+    /** Returns the memory for decoding a body as a whole. */
+    public static long ofDecoding(Message message) {
+        if (!isLarge(message)) {
+            return 0;
+        }
+        var bytes = StoredBody.unreadBytes(message);
+        var hasValues = message instanceof AMQPMessage amqp
+                ? LargeAmqpBody.of(amqp).isEmpty()
+                : message.toCore().getType() == Message.MAP_TYPE
+                        || message.toCore().getType() == Message.STREAM_TYPE;
+        return COPIES_WHEN_DECODED * bytes + (hasValues ? valueBytes(bytes) : 0);
+    }
+
+    /** Returns the memory for a body that waits as text for its HTTP response, and for its JSON form. */
+    public static long ofResponse(Message message) {
+        return isLarge(message) ? 4 * StoredBody.unreadBytes(message) : 0;
+    }
+
+    private static long valueBytes(long bodyBytes) {
+        return Math.min(VALUE_BYTES_MAX, VALUE_BYTES_PER_BYTE * bodyBytes);
+    }
+
+    private record Known(Map<WireFormat, ConversionCost> costs) {}
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import io.netty.util.AttributeKey;
+import io.quorummq.core.artemis.message.OpenWire;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.BaseInterceptor;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.buffers.impl.ChannelBufferWrapper;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.spi.core.remoting.Connection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a {@link PreparedMessage} to an OpenWire consumer. It intercepts the command that Artemis creates for the placeholder,
+ * and writes the frame with the real body instead. It uses reflection, because this module does not depend on OpenWire.
+ */
+public final class OpenWireDispatcher {
+    private static final ThreadLocal<@Nullable PreparedMessage> CURRENT = new ThreadLocal<>();
+    private static final AttributeKey<Object> LOCK = AttributeKey.valueOf(OpenWireDispatcher.class, "lock");
+
+    private OpenWireDispatcher() {}
+
+    /** Returns an interceptor for outgoing commands, or empty if OpenWire is not installed. */
+    public static Optional<BaseInterceptor<?>> interceptor() {
+        return OpenWire.interceptor((command, connection) -> {
+            var message = CURRENT.get();
+            if (message == null || !command.getClass().getSimpleName().equals("MessageDispatch")) {
+                return true;
+            }
+            CURRENT.remove();
+            write(message, command, connection);
+            return false;
+        });
+    }
+
+    static int dispatch(Message message, Connection transport, IntSupplier send) {
+        CURRENT.set(message instanceof PreparedMessage prepared ? prepared : null);
+        try {
+            // With openwireMaxPacketChunkSize, Artemis writes a message in chunks, between which no other may be
+            // written.
+            synchronized (lockOf(transport)) {
+                return send.getAsInt();
+            }
+        } finally {
+            CURRENT.remove();
+        }
+    }
+
+    private static Object lockOf(Connection transport) {
+        var lock = new Object();
+        return transport instanceof NettyConnection netty
+                ? Objects.requireNonNullElse(netty.getChannel().attr(LOCK).setIfAbsent(lock), lock)
+                : lock;
+    }
+
+    /** Finds the place of the body by encoding the command with two bodies of one byte. Its length precedes it. */
+    private static void write(PreparedMessage message, Object command, RemotingConnection connection) {
+        try {
+            if (isVetoed(command, connection)) {
+                return;
+            }
+            // The connection's own encoder is locked while it decodes an incoming frame.
+            var format = call(call(connection, "wireFormat"), "copy");
+            var frame = encode(format, command, (byte) 0);
+            var at = Arrays.mismatch(frame, encode(format, command, (byte) 1));
+            var start = ByteBuffer.wrap(Arrays.copyOf(frame, at));
+            start.putInt(0, start.getInt(0) - 1 + message.bodyBytes()).putInt(at - Integer.BYTES, message.bodyBytes());
+            var whole = message.bodyBetween(start.array(), Arrays.copyOfRange(frame, at + 1, frame.length));
+            connection.getTransportConnection().write(new ChannelBufferWrapper(whole), false, false);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            // After an exception from an interceptor, Artemis would send the placeholder.
+            var unused = connection.asyncFail(new ActiveMQException(
+                    "Failed to encode message " + message.getMessageID() + " for OpenWire",
+                    e,
+                    ActiveMQExceptionType.INTERNAL_ERROR));
+        }
+    }
+
+    /** Calls the interceptors of {@code broker.xml}, which Artemis skips after this one. */
+    private static boolean isVetoed(Object command, RemotingConnection connection) throws ReflectiveOperationException {
+        var manager = call(call(connection, "getContext"), "getBroker");
+        var invoke = manager.getClass()
+                .getMethod(
+                        "invokeOutgoing", Class.forName("org.apache.activemq.command.Command"), connection.getClass());
+        return invoke.invoke(manager, command, connection) != null;
+    }
+
+    private static byte[] encode(Object format, Object command, byte body) throws ReflectiveOperationException {
+        var message = call(command, "getMessage");
+        var bytes = message.getClass().getMethod("getContent").getReturnType();
+        message.getClass()
+                .getMethod("setContent", bytes)
+                .invoke(message, bytes.getConstructor(byte[].class).newInstance((Object) new byte[] {body}));
+        var frame = new ByteArrayOutputStream();
+        format.getClass()
+                .getMethod("marshal", Object.class, DataOutput.class)
+                .invoke(format, command, new DataOutputStream(frame));
+        return frame.toByteArray();
+    }
+
+    private static Object call(Object target, String method) throws ReflectiveOperationException {
+        return target.getClass().getMethod(method).invoke(target);
+    }
+}

@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.utils.DataConstants;
+
+/** Converts the body of a map or stream message between OpenWire and the core protocol, one value at a time. */
+record OpenWireValues(DataInputStream in, BodyEncoder out) {
+    /** The core types of OpenWire's type codes 0 to 8, whose values have the same encoding in both protocols. */
+    private static final List<Byte> CORE_TYPES = List.of(
+            DataConstants.NULL,
+            DataConstants.BOOLEAN,
+            DataConstants.BYTE,
+            DataConstants.CHAR,
+            DataConstants.SHORT,
+            DataConstants.INT,
+            DataConstants.LONG,
+            DataConstants.DOUBLE,
+            DataConstants.FLOAT);
+
+    private static final int[] WIDTHS = {0, 1, 1, 2, 2, 4, 8, 8, 4};
+    private static final int NULL = 0;
+    private static final int STRING = 9;
+    private static final int BYTES = 10;
+    private static final int BIG_STRING = 13;
+    private static final int KEY_BYTES_MAX = 128 << 10;
+
+    /** A core stream holds shorter strings as characters. */
+    private static final int UTF_CHARACTERS_MIN = 9;
+
+    /** A core stream holds longer strings as a map does. */
+    private static final int UTF_CHARACTERS_MAX = 0xffe;
+
+    void toCore(byte type) throws IOException {
+        if (type == Message.STREAM_TYPE) {
+            for (var code = in.read(); code >= 0; code = in.read()) {
+                valueToCore(code, true);
+            }
+            return;
+        }
+        var count = Math.max(0, in.readInt());
+        out.writeByte(DataConstants.NOT_NULL);
+        out.writeInt(count);
+        for (var i = 0; i < count; i++) {
+            textToCore(in.readUnsignedShort(), false);
+            valueToCore(in.readUnsignedByte(), false);
+        }
+    }
+
+    private void valueToCore(int code, boolean isStream) throws IOException {
+        if (code == NULL && isStream) {
+            out.write(new byte[] {DataConstants.STRING, DataConstants.NULL});
+        } else if (code < WIDTHS.length) {
+            out.writeByte(CORE_TYPES.get(code));
+            BodyEncoder.copy(in, WIDTHS[code], out);
+        } else if (code == STRING || code == BIG_STRING) {
+            out.writeByte(DataConstants.STRING);
+            textToCore(code == STRING ? in.readUnsignedShort() : in.readInt(), isStream);
+        } else if (code == BYTES) {
+            copyBytes(DataConstants.BYTES);
+        } else {
+            throw unsupported(code);
+        }
+    }
+
+    private void textToCore(int length, boolean isStream) throws IOException {
+        if (length > TextEncoding.PIECE_BYTES) {
+            if (isStream) {
+                out.writeByte(DataConstants.NOT_NULL);
+                out.writeInt(out.nextSize() / Character.BYTES);
+            }
+            out.writeSized(text -> TextEncoding.OPENWIRE.convert(in, length, TextEncoding.CORE, text));
+            return;
+        }
+        var text = shortText(TextEncoding.OPENWIRE, length);
+        var encoded = ActiveMQBuffers.dynamicBuffer(length);
+        if (isStream) {
+            encoded.writeNullableString(text);
+        } else {
+            encoded.writeSimpleString(SimpleString.of(text));
+        }
+        encoded.byteBuf().readBytes(out, encoded.readableBytes());
+    }
+
+    /** Fails if the result exceeds the maximum, because a compressed body can be larger than its producer declared. */
+    void fromCore(byte type, long bytesMax) throws IOException {
+        if (type == Message.STREAM_TYPE) {
+            for (var code = in.read(); code >= 0 && out.size() <= bytesMax; code = in.read()) {
+                valueFromCore((byte) code, true);
+            }
+        } else {
+            var count = in.readByte() == DataConstants.NULL ? 0 : in.readInt();
+            out.writeInt(count);
+            for (var i = 0; i < count && out.size() <= bytesMax; i++) {
+                out.writeUTF(shortText(TextEncoding.CORE, in.readInt()));
+                valueFromCore(in.readByte(), false);
+            }
+        }
+        if (out.size() > bytesMax) {
+            throw new IOException("the body is larger than its producer declared");
+        }
+    }
+
+    private void valueFromCore(byte type, boolean isStream) throws IOException {
+        var code = CORE_TYPES.indexOf(type);
+        if (code >= 0) {
+            out.writeByte(code);
+            BodyEncoder.copy(in, WIDTHS[code], out);
+        } else if (type == DataConstants.BYTES) {
+            copyBytes(BYTES);
+        } else if (type != DataConstants.STRING) {
+            throw unsupported(type);
+        } else if (!isStream) {
+            textFromCore();
+        } else if (in.readByte() == DataConstants.NULL) {
+            out.writeByte(NULL);
+        } else {
+            streamTextFromCore(in.readInt());
+        }
+    }
+
+    private void streamTextFromCore(int characters) throws IOException {
+        if (characters > UTF_CHARACTERS_MAX) {
+            textFromCore();
+            return;
+        }
+        var text = new StringBuilder(characters < UTF_CHARACTERS_MIN ? "" : in.readUTF());
+        while (text.length() < characters) {
+            text.append(in.readChar());
+        }
+        out.writeByte(STRING);
+        out.writeUTF(text.toString());
+    }
+
+    private void textFromCore() throws IOException {
+        var length = in.readInt();
+        if (length > TextEncoding.PIECE_BYTES) {
+            out.writeByte(BIG_STRING);
+            out.writeSized(text -> TextEncoding.CORE.convert(in, length, TextEncoding.OPENWIRE, text));
+        } else {
+            out.writeByte(STRING);
+            out.writeUTF(shortText(TextEncoding.CORE, length));
+        }
+    }
+
+    private String shortText(TextEncoding encoding, int length) throws IOException {
+        if (length < 0 || length > KEY_BYTES_MAX) {
+            throw new IOException("a string in the body has " + length + " bytes; allowed: 0 to " + KEY_BYTES_MAX);
+        }
+        var bytes = new byte[length];
+        in.readFully(bytes);
+        return encoding.decode(bytes, length);
+    }
+
+    private void copyBytes(int code) throws IOException {
+        var length = in.readInt();
+        out.writeByte(code);
+        out.writeInt(length);
+        BodyEncoder.copy(in, length, out);
+    }
+
+    private static IOException unsupported(int code) {
+        return new IOException("a value in the body has the type " + code + "; allowed: primitives, strings and bytes");
+    }
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import java.util.Arrays;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.apache.qpid.proton.codec.CompositeReadableBuffer;
+import org.apache.qpid.proton.codec.EncodingCodes;
+import org.apache.qpid.proton.codec.ReadableBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** A converted message whose large body stays in pieces. */
+final class PreparedAmqpMessage extends AMQPStandardMessage {
+    private static final int DESCRIPTOR_BYTES = 3;
+    private static final int EMPTY_VALUE_BYTES = 2;
+
+    private final AMQPMessage head;
+    private final BodyPieces body;
+
+    private PreparedAmqpMessage(AMQPMessage head, BodyPieces body) {
+        super(head.getMessageFormat(), joined(head, head.getSendBuffer(1, null), body), null, null);
+        this.head = head;
+        this.body = body;
+        setMessageID(head.getMessageID());
+    }
+
+    /** Replaces the empty string or binary that is the body of the head. */
+    static AMQPMessage of(AMQPMessage head, BodyPieces content) {
+        var isString = head.getBody() instanceof AmqpValue value && value.getValue() instanceof String;
+        return new PreparedAmqpMessage(
+                head, content.withSizePrefix(isString ? EncodingCodes.STR32 : EncodingCodes.VBIN32));
+    }
+
+    private static ReadableBuffer joined(AMQPMessage head, ReadableBuffer sections, BodyPieces body) {
+        var encoded = AmqpMessageCopy.bytes(sections);
+        var scanned = new AMQPStandardMessage(head.getMessageFormat(), encoded, null);
+        var start = AMQPMessageBrokerAccessor.getRemainingBodyPosition(scanned) + DESCRIPTOR_BYTES;
+        var whole = new CompositeReadableBuffer();
+        body.between(
+                        Arrays.copyOf(encoded, start),
+                        Arrays.copyOfRange(encoded, start + EMPTY_VALUE_BYTES, encoded.length))
+                .forEach(whole::append);
+        return whole;
+    }
+
+    /** Artemis would copy the body several times to add a delivery count or the annotations of a mirror. */
+    @Override
+    public ReadableBuffer getSendBuffer(int deliveryCount, @Nullable MessageReference ref) {
+        return joined(head, head.getSendBuffer(deliveryCount, ref), body);
+    }
+}

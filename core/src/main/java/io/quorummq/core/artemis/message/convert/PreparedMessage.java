@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import io.netty.buffer.ByteBuf;
+import io.quorummq.core.artemis.message.OpenWire;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+
+/**
+ * A message for an OpenWire, STOMP or MQTT consumer whose large body is already in that protocol's form. Artemis sees only a
+ * placeholder, and the body is inserted into the frame.
+ */
+public final class PreparedMessage extends CoreMessage {
+    private final BodyPieces body;
+
+    private PreparedMessage(CoreMessage head, BodyPieces body) {
+        super(head.encode());
+        this.body = body;
+        removeProperty(OpenWire.COMPRESSED);
+    }
+
+    /** Combines the headers and properties of a message with a converted body. A core consumer gets an ordinary message. */
+    static ICoreMessage of(ICoreMessage head, BodyPieces body, WireFormat format) {
+        if (format != WireFormat.CORE) {
+            return new PreparedMessage((CoreMessage) head, body);
+        }
+        var whole = new CoreMessage();
+        whole.setBuffer(body.bufferBetween(new byte[BODY_OFFSET], new byte[head.getEncodeSize()]));
+        whole.moveHeadersAndProperties(head);
+        whole.getBodyBuffer().writerIndex(BODY_OFFSET + body.size());
+        return whole;
+    }
+
+    public int bodyBytes() {
+        return body.size();
+    }
+
+    /** Returns the body between the start and the end of a frame, without copying it. */
+    public ByteBuf bodyBetween(byte[] start, byte[] end) {
+        return body.bufferBetween(start, end);
+    }
+}

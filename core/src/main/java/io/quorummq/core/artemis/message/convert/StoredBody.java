@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import io.netty.buffer.ByteBufInputStream;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.zip.InflaterInputStream;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQPropertyConversionException;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.message.LargeBodyReader;
+import org.apache.activemq.artemis.core.server.LargeServerMessage;
+
+/** Measures and reads the body of a large or compressed message without loading it. */
+public final class StoredBody {
+    /** More than any heap holds, and small enough to be multiplied. */
+    private static final long SIZE_MAX = 1L << 48;
+
+    private StoredBody() {}
+
+    /** Returns how many bytes Artemis loads into memory to read the body, which is none for an ordinary message. */
+    public static long unreadBytes(Message message) {
+        var stored = message.isLargeMessage() ? message.getWholeMessageSize() : 0;
+        return isCompressed(message) ? Math.max(stored, inflatedBytes(message)) : stored;
+    }
+
+    /** Like Artemis, accepts the property as a boolean or a string. */
+    static boolean isCompressed(Message message) {
+        return message instanceof ICoreMessage
+                && Boolean.parseBoolean(String.valueOf(message.getObjectProperty(Message.HDR_LARGE_COMPRESSED)));
+    }
+
+    /** Returns the size that the producer declared. Artemis casts it to an int, which can make a negative one huge. */
+    private static long inflatedBytes(Message message) {
+        try {
+            long size = message.getLongProperty(Message.HDR_LARGE_BODY_SIZE);
+            return size < 0 ? SIZE_MAX : Math.min(size, SIZE_MAX);
+        } catch (NumberFormatException | ActiveMQPropertyConversionException notInflatable) {
+            return 0;
+        }
+    }
+
+    /** Returns the number of bytes that {@link #open} yields. */
+    static long length(Message message) {
+        if (message instanceof ICoreMessage core) {
+            return isCompressed(core) ? inflatedBytes(core) : core.getBodyBufferSize();
+        }
+        return message.getWholeMessageSize();
+    }
+
+    /** Opens the decompressed body of a core message, or all sections of a large AMQP message. */
+    static DataInputStream open(Message message) throws IOException {
+        var stored = message instanceof LargeServerMessage large
+                ? new FileInput(large)
+                : new ByteBufInputStream(
+                        message.toCore().getReadOnlyBodyBuffer().byteBuf());
+        return open(stored, isCompressed(message));
+    }
+
+    static DataInputStream open(InputStream bytes, boolean isCompressed) {
+        var in = new BufferedInputStream(bytes, BodyPieces.PIECE_BYTES);
+        return new DataInputStream(isCompressed ? new BufferedInputStream(new InflaterInputStream(in)) : in);
+    }
+
+    private static final class FileInput extends InputStream {
+        private final LargeBodyReader file;
+
+        FileInput(LargeServerMessage message) throws IOException {
+            try {
+                file = message.getLargeBodyReader();
+                file.open();
+            } catch (ActiveMQException e) {
+                throw new IOException(e);
+            }
+        }
+
+        @Override
+        public int read() throws IOException {
+            var one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            try {
+                return file.readInto(ByteBuffer.wrap(bytes, offset, length).slice());
+            } catch (ActiveMQException e) {
+                throw new IOException(e);
+            }
+        }
+
+        @Override
+        public long skip(long count) throws IOException {
+            try {
+                var skipped = Math.min(count, file.getSize() - file.position());
+                file.position(file.position() + skipped);
+                return skipped;
+            } catch (ActiveMQException e) {
+                throw new IOException(e);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try {
+                file.close();
+            } catch (ActiveMQException e) {
+                throw new IOException(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.memory;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory that conversions and decompressions of large bodies reserve before they start. One that needs more than all of
+ * it runs alone.
+ */
+public final class ConversionMemory {
+    private static final ConversionMemory OF_THIS_PROCESS =
+            new ConversionMemory(MemoryBudget.ofThisProcess().bytes(MemoryBudget.Share.CONVERSIONS));
+
+    private final long bytesMax;
+    private final Set<Reservation> waiting = new LinkedHashSet<>();
+    private long reservedBytes;
+    private int computations;
+
+    public ConversionMemory(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** Returns the memory that all shards share. If it were divided, adding a shard could strand a stored message. */
+    public static ConversionMemory ofThisProcess() {
+        return OF_THIS_PROCESS;
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    /** Requests memory without blocking. Requests are granted in order, and must be closed whether granted or not. */
+    public Reservation reserve(long bytes) {
+        var reservation = new Reservation(bytes);
+        synchronized (this) {
+            waiting.add(reservation);
+        }
+        grantWaiting();
+        return reservation;
+    }
+
+    /**
+     * Blocks until there is memory, and holds it during the work, which must not wait for other threads. It waits only for other
+     * calls of this method, because a {@link Reservation} may need the calling thread to end. One call can thus exceed the limit.
+     */
+    public <T> T compute(long bytes, Supplier<T> work) {
+        if (bytes == 0) {
+            return work.get();
+        }
+        beginComputation(bytes);
+        try {
+            return work.get();
+        } finally {
+            synchronized (this) {
+                computations--;
+                free(bytes);
+            }
+            grantWaiting();
+        }
+    }
+
+    /** Returns whether a reservation waits for memory. */
+    public synchronized boolean isContended() {
+        return !waiting.isEmpty();
+    }
+
+    private synchronized void beginComputation(long bytes) {
+        var isInterrupted = false;
+        while (computations > 0 && !hasRoom(bytes)) {
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        computations++;
+        reservedBytes += bytes;
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean hasRoom(long bytes) {
+        return reservedBytes == 0 || bytes <= bytesMax - reservedBytes;
+    }
+
+    private synchronized void free(long bytes) {
+        reservedBytes -= bytes;
+        notifyAll();
+    }
+
+    private void grantWaiting() {
+        for (var next = takeGrantable(); next != null; next = takeGrantable()) {
+            next.granted.complete(null);
+        }
+    }
+
+    private synchronized @Nullable Reservation takeGrantable() {
+        var first = waiting.isEmpty() ? null : waiting.iterator().next();
+        if (first == null || !hasRoom(first.bytes)) {
+            return null;
+        }
+        waiting.remove(first);
+        reservedBytes += first.bytes;
+        first.isHeld = true;
+        return first;
+    }
+
+    /** Memory that is requested or held. */
+    public final class Reservation implements AutoCloseable {
+        private final long bytes;
+        private final CompletableFuture<Void> granted = new CompletableFuture<>();
+        private volatile boolean isHeld;
+
+        private Reservation(long bytes) {
+            this.bytes = bytes;
+        }
+
+        public long bytes() {
+            return bytes;
+        }
+
+        public boolean isHeld() {
+            return isHeld;
+        }
+
+        /** Passes the action to the executor once the memory is granted. */
+        public void whenGranted(Executor executor, Runnable action) {
+            var unused = granted.thenRunAsync(action, executor);
+        }
+
+        /** Frees the memory or withdraws the request. Further calls do nothing. */
+        @Override
+        public void close() {
+            synchronized (ConversionMemory.this) {
+                waiting.remove(this);
+                if (isHeld) {
+                    isHeld = false;
+                    free(bytes);
+                }
+            }
+            grantWaiting();
+        }
+    }
+}

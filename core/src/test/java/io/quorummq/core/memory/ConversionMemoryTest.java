@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+
+final class ConversionMemoryTest {
+    private final ConversionMemory memory = new ConversionMemory(100);
+
+    @Test
+    void reservationAboveTheLimitRunsAloneAndIsNotOvertaken() {
+        var first = memory.reserve(10);
+        var huge = memory.reserve(500);
+        var small = memory.reserve(10);
+        assertThat(List.of(first.isHeld(), huge.isHeld(), small.isHeld())).containsExactly(true, false, false);
+
+        first.close();
+        assertThat(List.of(huge.isHeld(), small.isHeld())).containsExactly(true, false);
+
+        huge.close();
+        assertThat(small.isHeld()).isTrue();
+    }
+
+    @Test
+    void closingFreesOnlyWhatIsHeld() {
+        memory.reserve(60);
+        var held = memory.reserve(40);
+        memory.reserve(50).close();
+
+        held.close();
+        held.close();
+
+        assertThat(memory.reserve(40).isHeld()).isTrue();
+        assertThat(memory.reserve(1).isHeld()).isFalse();
+    }
+
+    @Test
+    void computationWaitsForAnotherButNotForAReservation() throws Exception {
+        memory.reserve(100);
+        var second = new FutureTask<>(() -> memory.compute(10, () -> "done"));
+        var thread = new Thread(second);
+
+        memory.compute(10, () -> {
+            thread.start();
+            return await().until(thread::getState, Thread.State.WAITING::equals);
+        });
+
+        assertThat(second.get()).isEqualTo("done");
+    }
+}

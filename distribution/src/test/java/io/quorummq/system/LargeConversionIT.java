@@ -1,0 +1,300 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.config.Port;
+import io.quorummq.openwire.ClassicClient;
+import io.quorummq.queues.StompTestClient;
+import io.quorummq.testing.LongGroup;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
+import jakarta.jms.Message;
+import jakarta.jms.ObjectMessage;
+import jakarta.jms.Session;
+import jakarta.jms.StreamMessage;
+import jakarta.jms.TextMessage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that a node with a 256 MB heap converts messages at the size limit, also for many clients at once. */
+@LongGroup.Limits
+final class LargeConversionIT {
+    private static final int BYTES = 30_000_000;
+    private static final long PATIENCE_MILLIS = 90_000;
+    private static final String MIXED = "aé中\ud83d\ude00z";
+
+    private static SingleNodeCluster node;
+
+    private final String name = "q" + UUID.randomUUID();
+
+    private enum Client {
+        CORE,
+        COMPRESSING_CORE,
+        AMQP,
+        OPENWIRE,
+        COMPRESSING_OPENWIRE;
+
+        Connection connect() throws JMSException {
+            var url = "tcp://127.0.0.1:" + node.port(Port.CORE);
+            ConnectionFactory factory = switch (this) {
+                case CORE -> new ActiveMQConnectionFactory(url);
+                case COMPRESSING_CORE -> new ActiveMQConnectionFactory(url + "?compressLargeMessage=true");
+                case AMQP -> new JmsConnectionFactory(url.replace("tcp", "amqp"));
+                case OPENWIRE -> ClassicClient.at(url);
+                case COMPRESSING_OPENWIRE ->
+                    ClassicClient.at(url + "?jms.useCompression=true&wireFormat.tightEncodingEnabled=false");
+            };
+            var connection = factory.createConnection(
+                    node.credential().secretId(), node.credential().secretKey());
+            connection.start();
+            return connection;
+        }
+    }
+
+    @BeforeAll
+    static void startNode(@TempDir Path directory) throws Exception {
+        node = SingleNodeCluster.of(TestCluster.in(directory, "-Xmx256m"));
+        node.configure("protocols=CORE,", "protocols=STOMP,MQTT,OPENWIRE,CORE,");
+        node.start();
+    }
+
+    @AfterEach
+    void nodeHasSurvived() {
+        assertThat(node.output()).doesNotContain("MemoryError");
+    }
+
+    @AfterAll
+    static void stopNode() {
+        node.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyBodyTypeArrivesUnchanged(Client producer) throws Exception {
+        var text = MIXED.repeat(70_000);
+        var plain = "aé中".repeat(120_000);
+        var bytes = text.getBytes(UTF_8);
+        var values = List.<Object>of(
+                true, (byte) 1, (short) 2, 3, 4L, 5f, 6d, 'c', "é", "é".repeat(100), "é".repeat(5_000), plain);
+        for (var consumer : List.of(Client.CORE, Client.AMQP, Client.OPENWIRE, Client.COMPRESSING_OPENWIRE)) {
+            for (var body : List.of(
+                    text, bytes, values, Map.of("text", plain, "short", "é", "n", 7L), new StringBuilder(text))) {
+                send(producer, body);
+
+                assertReceived(consumer, body instanceof StringBuilder ? text : body);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AMQP,CORE", "AMQP,OPENWIRE", "OPENWIRE,OPENWIRE", "COMPRESSING_OPENWIRE,AMQP", "COMPRESSING_CORE,AMQP"
+    })
+    void textAtTheLimitIsDelivered(Client producer, Client consumer) throws Exception {
+        var text = "x".repeat(BYTES);
+
+        send(producer, text);
+
+        assertReceived(consumer, text);
+    }
+
+    @Test
+    void openWireReceivesTheLargestMapThatItCanSend() throws Exception {
+        var map = Map.of("text", "x".repeat(BYTES));
+
+        send(Client.OPENWIRE, map);
+
+        assertReceived(Client.OPENWIRE, map);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AMQP,CORE,16000000", "CORE,AMQP,8000000", "AMQP,OPENWIRE,16000000"})
+    void mapAtTheLimitIsDelivered(Client producer, Client consumer, int characters) throws Exception {
+        var map = Map.of("text", "x".repeat(characters));
+
+        send(producer, map);
+
+        assertReceived(consumer, map);
+    }
+
+    @Test
+    void stompReceivesTheLargestMessagesThatItCanSend() throws Exception {
+        var text = MIXED.repeat(1_400_000);
+        var bytes = "x".repeat(BYTES);
+        try (var stomp = stomp()) {
+            stomp.send("destination:/queue/" + name, text);
+            stomp.send("content-length:" + BYTES + " destination:/queue/" + name, bytes);
+            stomp.confirm("SUBSCRIBE id:1 destination:/queue/" + name);
+
+            assertThat(stomp.bodies(2).equals(List.of(text, bytes))).isTrue();
+        }
+    }
+
+    @Test
+    void subscribersTakeTurns() throws Exception {
+        var text = "x".repeat(BYTES);
+        var subscribers = new ArrayList<MqttTestClient>();
+        for (var i = 0; i < 10; i++) {
+            subscribers.add(
+                    new Mqtt3TestClient("tcp://127.0.0.1:" + node.port(Port.CORE), name + i, node.credential(), null));
+            subscribers.get(i).subscribe(name);
+        }
+
+        subscribers.get(0).publish(name, text, false);
+
+        for (var subscriber : subscribers) {
+            assertThat(subscriber.receive(1).contains(text)).isTrue();
+            subscriber.disconnect();
+        }
+    }
+
+    @Test
+    void concurrentSendsAndDeliveriesTakeTurns() throws Exception {
+        var text = "x".repeat(BYTES);
+        var clients = new ArrayList<FutureTask<?>>();
+        for (var consumer : List.of(Client.AMQP, Client.OPENWIRE, Client.OPENWIRE)) {
+            var ownQueue = new LargeConversionIT();
+            var client = new FutureTask<>(() -> {
+                ownQueue.send(Client.OPENWIRE, text);
+                ownQueue.assertReceived(consumer, text);
+                return null;
+            });
+            clients.add(client);
+            new Thread(client).start();
+        }
+
+        for (var client : clients) {
+            client.get();
+        }
+    }
+
+    @Test
+    void httpReceivesTakeTurns() throws Exception {
+        var body = new byte[3_900_000];
+        Arrays.fill(body, (byte) 'x');
+        for (var i = 0; i < 60; i++) {
+            send(Client.COMPRESSING_CORE, body);
+        }
+
+        var cmq = node.cmq();
+        var lengths = Stream.generate(() -> cmq.receiveMessage(name, Duration.ofSeconds(25))
+                        .thenApply(message -> message.orElseThrow().body().length()))
+                .limit(60)
+                .toList();
+
+        assertThat(lengths).extracting(CompletableFuture::join).containsOnly(body.length);
+    }
+
+    @Test
+    void consumerThatStopsReadingGivesWayToOthers() throws Exception {
+        var text = "x".repeat(BYTES);
+        try (var stalled = stomp()) {
+            stalled.confirm("SUBSCRIBE id:1 ack:client destination:/queue/" + name);
+            send(Client.AMQP, text);
+            send(Client.AMQP, text);
+
+            assertReceived(Client.CORE, text);
+            assertReceived(Client.CORE, text);
+            assertThat(node.output()).contains("has read nothing of a large message");
+        }
+    }
+
+    private static StompTestClient stomp() throws Exception {
+        var stomp = new StompTestClient(node.port(Port.CORE));
+        stomp.connect(node.credential(), "1.2", "host:localhost");
+        return stomp;
+    }
+
+    private void send(Client client, Object body) throws JMSException {
+        try (var connection = client.connect()) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var message = messageOf(session, body);
+            message.setStringProperty("color", "red");
+            session.createProducer(session.createQueue(name)).send(message);
+        }
+    }
+
+    private static Message messageOf(Session session, Object body) throws JMSException {
+        if (body instanceof byte[] bytes) {
+            var message = session.createBytesMessage();
+            message.writeBytes(bytes);
+            return message;
+        }
+        if (body instanceof Map<?, ?> map) {
+            var message = session.createMapMessage();
+            for (var entry : map.entrySet()) {
+                message.setObject((String) entry.getKey(), entry.getValue());
+            }
+            return message;
+        }
+        if (body instanceof List<?> values) {
+            var message = session.createStreamMessage();
+            for (var value : values) {
+                message.writeObject(value);
+            }
+            return message;
+        }
+        return body instanceof String text
+                ? session.createTextMessage(text)
+                : session.createObjectMessage(body.toString());
+    }
+
+    private void assertReceived(Client client, Object body) throws JMSException {
+        try (var connection = client.connect()) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var message = session.createConsumer(session.createQueue(name)).receive(PATIENCE_MILLIS);
+
+            assertThat(message.getStringProperty("color")).isEqualTo("red");
+            assertThat(Objects.deepEquals(bodyOf(message, body), body))
+                    .as("%s received the %s", client, body.getClass())
+                    .isTrue();
+        }
+    }
+
+    private static Object bodyOf(Message message, Object expected) throws JMSException {
+        if (message instanceof BytesMessage bytes) {
+            var body = new byte[(int) bytes.getBodyLength()];
+            bytes.readBytes(body);
+            return body;
+        }
+        if (message instanceof MapMessage map) {
+            var body = new HashMap<Object, Object>();
+            for (var key : ((Map<?, ?>) expected).keySet()) {
+                body.put(key, map.getObject((String) key));
+            }
+            return body;
+        }
+        if (message instanceof StreamMessage stream) {
+            var body = new ArrayList<Object>();
+            while (body.size() < ((List<?>) expected).size()) {
+                body.add(stream.readObject());
+            }
+            return body;
+        }
+        return message instanceof TextMessage text ? text.getText() : ((ObjectMessage) message).getObject();
+    }
+}

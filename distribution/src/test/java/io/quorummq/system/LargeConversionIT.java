@@ -132,13 +132,23 @@ final class LargeConversionIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"AMQP,CORE,16000000", "CORE,AMQP,8000000", "AMQP,OPENWIRE,16000000"})
+    @CsvSource({"AMQP,CORE,11000000", "CORE,AMQP,8000000", "AMQP,OPENWIRE,11000000"})
     void mapAtTheLimitIsDelivered(Client producer, Client consumer, int characters) throws Exception {
-        var map = Map.of("text", "x".repeat(characters));
+        var map = Map.of("text", "中" + "x".repeat(characters));
 
         send(producer, map);
 
         assertReceived(consumer, map);
+    }
+
+    @Test
+    void mapAboveTheLimitStaysForItsOwnProtocol() throws Exception {
+        var map = Map.of("text", "x".repeat(BYTES));
+        send(Client.AMQP, map);
+        send(Client.AMQP, "next");
+
+        assertReceived(Client.CORE, "next");
+        assertReceived(Client.AMQP, map);
     }
 
     @Test

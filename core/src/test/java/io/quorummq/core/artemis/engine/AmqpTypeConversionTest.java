@@ -12,12 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.qpid.protonj2.client.AdvancedMessage;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Decimal128;
 import org.apache.qpid.protonj2.types.Decimal32;
@@ -124,6 +126,26 @@ class AmqpTypeConversionTest {
                             : message.getClass().getSimpleName());
         }
         return texts;
+    }
+
+    @Test
+    void largeDataSectionsAreJoinedAndAreTextOnlyIfValid() throws Exception {
+        var text = "中".repeat(100_000);
+        var bytes = text.getBytes(StandardCharsets.UTF_8);
+        for (var end : List.of(bytes.length, bytes.length - 1)) {
+            var message = AdvancedMessage.create();
+            message.contentType("text/plain").footer("signature", "signed");
+            for (var part : List.of(Arrays.copyOf(bytes, 100), Arrays.copyOfRange(bytes, 100, end))) {
+                message.addBodySection(new org.apache.qpid.protonj2.types.messaging.Data(part));
+            }
+            client.send("sections", message);
+        }
+
+        var received = received("sections", 2);
+
+        assertThat(received.get(0).getBody(String.class)).isEqualTo(text);
+        assertThat(received.get(0).getStringProperty("JMS_AMQP_FT_signature")).isEqualTo("signed");
+        assertThat(received.get(1).getBody(byte[].class)).isEqualTo(Arrays.copyOf(bytes, bytes.length - 1));
     }
 
     @Test

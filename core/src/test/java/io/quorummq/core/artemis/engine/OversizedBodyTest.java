@@ -79,6 +79,24 @@ final class OversizedBodyTest {
         }
     }
 
+    @Test
+    void sizeThatIsDeclaredAsAStringIsNotAllocatedForASelectorOrAConversion() throws Exception {
+        try (var connection = engine.core();
+                var session = connection.createSession()) {
+            var huge = session.createTextMessage("<a/>");
+            huge.setStringProperty("_AMQ_LARGE_COMPRESSED", "true");
+            huge.setStringProperty("_AMQ_LARGE_SIZE", String.valueOf(Integer.MAX_VALUE - 8));
+            send(session, huge, session.createTextMessage("<a>next</a>"), session.createTextMessage("last"));
+
+            try (var consumer = session.createConsumer(session.createQueue(QUEUE), "XPATH '/a'")) {
+                assertThat(consumer.receive(10_000).getBody(String.class)).isEqualTo("<a>next</a>");
+            }
+            assertThat(engine.receiveFrom(QUEUE, 1, Duration.ofSeconds(10)))
+                    .extracting(Delivery::body)
+                    .containsExactly("last");
+        }
+    }
+
     /** Creates a message that declares a huge uncompressed size, in the format that a compressing client uses. */
     private static Message messageDeclaringHugeSize(Session session) throws JMSException {
         var message = session.createTextMessage("x".repeat(100));

@@ -62,8 +62,10 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
                 ? LargeAmqpBody.of(amqp).map(any -> bytes)
                 : LargeCoreBody.of(message.toCore(), format)
                         .map(body -> body.hasText() ? bytes / Character.BYTES : bytes);
+        // Decoding takes the most where text doubles or values become JSON.
+        var weight = message instanceof AMQPMessage || format == WireFormat.STOMP ? 3 : 2;
         return counted.map(size -> new ConversionCost(COPIES_IN_PIECES * bytes, size))
-                .orElseGet(() -> new ConversionCost(COPIES_WHEN_DECODED * bytes + valueBytes(bytes), 2 * bytes));
+                .orElseGet(() -> new ConversionCost(COPIES_WHEN_DECODED * bytes + valueBytes(bytes), weight * bytes));
     }
 
     /** Returns the memory for decoding a body as a whole. */

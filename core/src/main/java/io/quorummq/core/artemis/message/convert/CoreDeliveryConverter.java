@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,7 +166,11 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         if (value instanceof List<?> list) {
             return new AmqpValue(items(list));
         }
-        return value instanceof Map<?, ?> map ? new AmqpValue(CoreValueConverter.map(map)) : section;
+        if (value instanceof Map<?, ?> map) {
+            requireRoomForJson(map.values());
+            return new AmqpValue(CoreValueConverter.map(map));
+        }
+        return section;
     }
 
     private static Section joinedData(List<Section> sections) {
@@ -185,13 +190,25 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         var joined = new ArrayList<Object>();
         for (var section : sections) {
             if (section instanceof AmqpSequence sequence && sequence.getValue() != null) {
-                joined.addAll(items(sequence.getValue()));
+                List<?> values = sequence.getValue();
+                joined.addAll(values);
             }
         }
-        return new AmqpSequence(joined);
+        return new AmqpSequence(items(joined));
+    }
+
+    /** Nested values become JSON, whose limit must hold for all of them together. */
+    private static void requireRoomForJson(Collection<?> values) {
+        var nested = values.stream()
+                .filter(value -> !(value instanceof String || value instanceof Binary || value instanceof Number))
+                .toList();
+        if (nested.size() > 1) {
+            JsonValueRenderer.of(nested);
+        }
     }
 
     private static List<Object> items(List<?> values) {
+        requireRoomForJson(values);
         var items = new ArrayList<Object>();
         values.forEach(value -> items.add(CoreValueConverter.of(value)));
         return items;

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.message.convert;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorummq.core.memory.ConversionMemory;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -23,13 +24,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonValueRenderer {
     private static final JsonFactory JSON = new JsonFactory();
+    private static final long CHARACTERS_MAX = ConversionMemory.ofThisProcess().bytesMax() / 4;
     private static final Pattern WHOLE = Pattern.compile("-?[0-9]+");
 
     private JsonValueRenderer() {}
 
-    /** Returns the value as JSON text. */
+    /**
+     * Returns the value as JSON text.
+     *
+     * @throws IllegalArgumentException if the text is too large for the heap; escapes take six characters for one
+     */
     public static String of(Object value) {
-        var text = new StringWriter();
+        var text = new StringWriter() {
+            @Override
+            public void write(char[] characters, int offset, int length) {
+                if ((long) getBuffer().length() + length > CHARACTERS_MAX) {
+                    throw new IllegalArgumentException(
+                            "the value is too large as JSON; allowed: up to " + CHARACTERS_MAX + " characters");
+                }
+                super.write(characters, offset, length);
+            }
+        };
         try (var json = JSON.createGenerator(text)) {
             write(json, value);
         } catch (IOException e) {

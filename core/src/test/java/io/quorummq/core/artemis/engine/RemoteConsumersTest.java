@@ -24,9 +24,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
@@ -196,6 +199,30 @@ final class RemoteConsumersTest {
         }
         awaitCount(1, name, 1);
         eventually(() -> assertThat(shards.shard(0).largeBodies()).isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void convertedLargeMessagesAreAllBrowsedAndReceivedInOrder(Protocol protocol) throws Exception {
+        var large =
+                Stream.of("a", "b", "c").map(letter -> letter.repeat(400_000)).toList();
+        try (var producer = connect(protocol == Protocol.CORE ? Protocol.AMQP : Protocol.CORE);
+                var consumer = connect(protocol)) {
+            var sending = producer.createSession();
+            var session = consumer.createSession();
+            for (var name : List.of("far.converted." + protocol, "converted." + protocol)) {
+                for (var text : large) {
+                    sending.createProducer(sending.createQueue(name)).send(sending.createTextMessage(text));
+                }
+
+                var queue = session.createQueue(name);
+                try (var browser = session.createBrowser(queue)) {
+                    assertThat(Collections.list((Enumeration<?>) browser.getEnumeration()))
+                            .hasSameSizeAs(large);
+                }
+                assertThat(texts(session.createConsumer(queue), large.size())).isEqualTo(large);
+            }
+        }
     }
 
     @ParameterizedTest

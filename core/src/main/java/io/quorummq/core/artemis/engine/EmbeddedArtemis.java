@@ -25,6 +25,7 @@ import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.state.ClientStateLimits;
 import io.quorummq.core.artemis.message.PriorityLimit;
+import io.quorummq.core.artemis.message.convert.OpenWireDispatcher;
 import io.quorummq.core.artemis.message.decode.UnsafeCorePacketGuard;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.artemis.message.selector.CoreSelectorInterceptor;
@@ -327,6 +328,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        OpenWireDispatcher.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         context.part(PluginEngine.class).open(plugins, configuration.shard());
         server.registerBrokerPlugins(rules(unsafe));

@@ -39,6 +39,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <artemis.version>2.57.0</artemis.version>
     <released-artemis.version>2.55.0</released-artemis.version>
+    <released-0.4.0-artemis.version>2.57.0</released-0.4.0-artemis.version>
     <activemq-client.version>5.19.12</activemq-client.version>
     <ratis.version>3.3.0</ratis.version>
     <netty.version>4.1.142.Final</netty.version>

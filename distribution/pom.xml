@@ -271,14 +271,14 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The tests run earlier releases, and their clients, with the Artemis version that they shipped. -->
+            <!-- The system tests run releases 0.1.0 to 0.3.0 with the Artemis version that they shipped. -->
             <id>released-libraries</id>
             <goals>
               <goal>copy</goal>
             </goals>
             <phase>generate-test-resources</phase>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${skipITs}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
@@ -342,6 +342,90 @@
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The rest of this release's libraries.txt comes from the current distribution. Add a library here when you upgrade or remove it. -->
+            <id>released-libraries-0.4.0</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>generate-test-resources</phase>
+            <configuration>
+              <skip>${skipITs}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-amqp-protocol</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-commons</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-core-client</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-jakarta-client</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-jdbc-store</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-journal</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-lockmanager-api</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-mqtt-protocol</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-openwire-protocol</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-selector</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-server</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.artemis</groupId>
+                  <artifactId>artemis-stomp-protocol</artifactId>
+                  <version>${released-0.4.0-artemis.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-client</artifactId>
+                  <version>5.19.12</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.qpid</groupId>
+                  <artifactId>proton-j</artifactId>
+                  <version>0.35.0</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/released-libraries-0.4.0</outputDirectory>
             </configuration>
           </execution>
         </executions>

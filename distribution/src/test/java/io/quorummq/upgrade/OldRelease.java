@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An installation of an earlier release. Its own JAR files, launcher and templates are test data. Its
- * libraries come from the current distribution, except for those whose internals it uses. The first release also gets
- * the servlet and Ratis metrics libraries, which only the tests have now.
+ * An installation of an earlier release. Its own JAR files, launcher and templates are test data. From 0.4.0 on, it has
+ * exactly the libraries that it shipped. Older releases get those of the current distribution, except for the ones whose
+ * internals they use. The first release also gets the servlet and Ratis metrics libraries, which only the tests have now.
  */
 public final class OldRelease {
     private static final String OWN_CLASSES = "io/quorummq/";
@@ -44,7 +44,7 @@ public final class OldRelease {
             throw new IOException("cannot make " + launcher + " executable");
         }
         var lib = directory.resolve("lib");
-        for (var jar : libraries()) {
+        for (var jar : libraries(release)) {
             Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
         }
         for (var entry : List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))) {
@@ -57,8 +57,28 @@ public final class OldRelease {
         return new InstallationDirectory(directory);
     }
 
-    /** Returns the third-party libraries of the earlier releases. */
-    public static Collection<Path> libraries() throws IOException {
+    private static Collection<Path> libraries(ReleaseFixtures release) throws IOException {
+        var list = release.file("libraries.txt");
+        return Files.exists(list)
+                ? Files.readAllLines(list).stream()
+                        .map(name -> shippedLibrary(release, name))
+                        .toList()
+                : compatibleLibraries();
+    }
+
+    private static Path shippedLibrary(ReleaseFixtures release, String name) {
+        var current = currentInstallation().directory();
+        var pinned = "released-libraries-" + release;
+        return Stream.of(current.resolveSibling(pinned), current.resolve("lib"))
+                .map(directory -> directory.resolve(name))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("Release " + release + " shipped " + name
+                        + ", which the build no longer provides. Add it to the execution " + pinned
+                        + " in distribution/pom.xml."));
+    }
+
+    private static Collection<Path> compatibleLibraries() throws IOException {
         var current = currentInstallation().directory();
         var byArtifact = new TreeMap<String, Path>();
         for (var directory : List.of(current.resolve("lib"), current.resolveSibling("released-libraries"))) {

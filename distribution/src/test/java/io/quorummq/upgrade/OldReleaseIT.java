@@ -8,24 +8,33 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that each earlier release can still run with the current libraries. */
-final class OldReleaseTest {
+/** Tests that the build provides the libraries that each earlier release needs. */
+final class OldReleaseIT {
     @ParameterizedTest
     @EnumSource
-    void librariesProvideAllClassesUsedByOldRelease(ReleaseFixtures release) throws IOException {
-        var released = OldRelease.currentInstallation().directory().resolveSibling("released-libraries");
+    void librariesProvideAllClassesUsedByOldRelease(ReleaseFixtures release, @TempDir Path directory)
+            throws IOException {
+        var lib = OldRelease.assemble(release, directory.resolve("old"))
+                .directory()
+                .resolve("lib");
         var classPath = new StringJoiner(File.pathSeparator);
-        try (var jars = Files.newDirectoryStream(released)) {
+        try (var jars = Files.newDirectoryStream(lib, Files::isSymbolicLink)) {
             jars.forEach(jar -> classPath.add(jar.toString()));
         }
-        classPath.add(System.getProperty("java.class.path"));
+        // The launcher adds bench and torture only for those commands, and they are not recorded.
+        try (var jars = Files.newDirectoryStream(
+                OldRelease.currentInstallation().directory().resolve("lib/tools"))) {
+            jars.forEach(jar -> classPath.add(jar.toString()));
+        }
         var words = new ArrayList<>(
                 List.of("--multi-release", "17", "--missing-deps", "--class-path", classPath.toString()));
         try (var jars = Files.newDirectoryStream(OldRelease.files(release).resolve("lib"))) {

@@ -1,6 +1,8 @@
 #!/bin/sh
 # Records a release in the directory named after its version: its own jars, its stored instance directories, interface.txt,
 # properties.txt, and the results in session.txt. The requests in session.txt, keys.txt and command-lines.txt are written by hand.
+# From 0.4.0 on, it also records libraries.txt, node-commands.txt, and two sites with a log archive. The samples in
+# command-responses.txt are written first too, and the release encodes them again.
 # Usage: make.sh VERSION INSTALLATION
 set -eu
 
@@ -13,11 +15,12 @@ filler=
 trap 'kill $nodes $filler 2>/dev/null || :; wait; rm -rf "$scratch"' EXIT
 
 export QUORUMMQ_SECRET_ID=AKIDstored QUORUMMQ_SECRET_KEY=secretKeyOfTheStored
-# Each release has ports of its own, so that their tests can run at the same time.
+# Each release has ports of its own, so that their tests can run at the same time. Shard ports are 10 apart.
 case $1 in
     0.1.0) level=1 offset=3900 raft_port=16411 ;;
     0.2.0) level=3 offset=3910 raft_port=16421 push_port=16430 ;;
     0.3.0) level=4 offset=3890 raft_port=16441 push_port=16450 ;;
+    0.4.0) level=5 offset=3880 raft_port=16464 push_port=16470 ;;
 esac
 mqtt_client=$HOME/.m2/repository/org/eclipse/paho/org.eclipse.paho.client.mqttv3/1.2.5/org.eclipse.paho.client.mqttv3-1.2.5.jar
 
@@ -49,6 +52,24 @@ configure() {
         <permission type="send" roles="writer"/>\
       </security-setting>\
     </security-settings>' "$1/etc/broker.xml"
+}
+
+deploy_plugin() {
+    mkdir -p "$1/lib/recorded"
+    cp recorded-plugin.jar "$1/lib/recorded"
+    sed -i '/<\/broker-plugins>/i\
+      <broker-plugin class-name="com.example.RecordedPlugin">\
+        <property key="destination" value="spread.checked"/>\
+      </broker-plugin>' "$1/etc/broker.xml"
+}
+
+# Repeats a command until it succeeds.
+await() {
+    attempts=120
+    until "$@"; do
+        [ $((attempts -= 1)) -gt 0 ]
+        sleep 1
+    done
 }
 
 start() {
@@ -110,19 +131,29 @@ fill_level_4() {
     "$1/bin/quorummq" shard outboxes | grep far-full
 }
 
-# Copies what a rolling upgrade needs. The libraries are those of the current build.
+# JMS creates the queues, without a retention period, because StoredSitesIT opens them with the system clock.
+fill_level_5() {
+    java -cp "$installation/lib/*" "$here/FillLevel5.java" "$offset" $# "$directory/facts.properties"
+}
+
+# Copies what a rolling upgrade needs. The third-party libraries are only listed, and the build provides them.
 copy_installation() {
     mkdir -p "$release/installation/lib"
     cp -R "$installation/bin" "$installation/etc" "$release/installation"
     version=$(basename "$installation"/lib/distribution-*.jar .jar)
     cp "$installation"/lib/*-"${version#distribution-}".jar "$release/installation/lib"
+    [ "$level" -lt 5 ] || (cd "$installation/lib" && printf '%s\n' *.jar) | grep -vF -- "-${version#distribution-}.jar" |
+        LC_ALL=C sort >"$release/libraries.txt"
 }
 
 # Fills the cluster of these homes and packs what an operator would take along.
 store() {
     directory=$1
     shift
-    for home in "$@"; do configure "$home"; done
+    for home in "$@"; do
+        configure "$home"
+        [ "$level" -lt 5 ] || deploy_plugin "$home"
+    done
     start "$@"
     "$1/bin/quorummq" credential add AKIDadded --secret-key=keyOfTheAdded
     "$1/bin/quorummq" credential add AKIDremoved --secret-key=keyOfTheRemoved
@@ -130,7 +161,53 @@ store() {
     java -cp "$installation/lib/*" "$here/Fill.java" "$offset" $# "$directory/facts.properties"
     [ "$level" = 1 ] || fill_level_3 "$@"
     [ "$level" -lt 4 ] || fill_level_4 "$@"
+    [ "$level" -lt 5 ] || fill_level_5 "$@"
     stop
+    pack "$@"
+}
+
+has_backup() {
+    find "$directory/backups" -name backup.properties | grep -qv partial
+}
+
+# Stores a primary, its standby and its backup directory. The only backup is older than all data, so a restore has to
+# replay the log archive, which includes a split.
+store_sites() {
+    directory=two-sites
+    primary=$directory/primary/bin/quorummq
+    "$installation/bin/quorummq" create $directory/primary --port-offset "$offset" --raft-port "$raft_port" --shards 2
+    configure $directory/primary
+    deploy_plugin $directory/primary
+    mkdir $directory/backups
+    export QUORUMMQ_BACKUP_DIRECTORY="$scratch/$directory/backups" QUORUMMQ_BACKUP_ARCHIVE_SECONDS=86400
+    start $directory/primary
+    unset QUORUMMQ_BACKUP_DIRECTORY QUORUMMQ_BACKUP_ARCHIVE_SECONDS
+    await has_backup
+    $primary standby create $directory/standby --port-offset 1
+    $directory/standby/bin/quorummq run >$directory/standby/said &
+    nodes="$nodes $!"
+    await $primary standby status
+
+    $primary tenant create spread --shard 1
+    $primary credential add AKIDspread --secret-key=keyOfTheSpread --tenant spread --role quorummq-admin
+    $primary shard split --tenant spread --prefix far --spread --yes
+    await $primary standby status
+    : >$directory/facts.properties
+    fill_level_5 $directory/primary
+    $primary queue create timeline msgRetentionSeconds=none
+    $primary send timeline before
+    sleep 3
+    echo "between-sends=$(date -u +%Y-%m-%dT%H:%M:%SZ)" >>$directory/facts.properties
+    sleep 3
+    $primary send timeline after
+    # The archive and the standby are normally less than a second behind.
+    sleep 5
+    $primary standby status
+    stop
+    pack $directory/primary $directory/standby
+}
+
+pack() {
     for home in "$@"; do sed -i "s|^installed=.*|installed='/opt/quorummq'|" "$home/bin/quorummq"; done
     tar -C "$directory" --sort=name --owner=0 --group=0 --exclude=log --exclude=reserve --exclude=said \
         --exclude=in_use.lock -czf "$release/$(basename "$directory").tar.gz" .
@@ -141,6 +218,12 @@ cd "$scratch"
 programs=$here/../../java/io/quorummq/upgrade
 javac -d classes -cp "$installation/lib/*" "$programs/PublicInterface.java" "$programs/Session.java"
 [ "$level" = 1 ] || javac -d classes -cp "$installation/lib/*" "$programs/Mqtt5Connection.java"
+if [ "$level" -ge 5 ]; then
+    javac --release 17 -d plugin -cp "$installation"/lib/quorummq-plugin-api-*.jar "$here/RecordedPlugin.java"
+    jar --create --no-manifest --file recorded-plugin.jar -C plugin .
+    java -cp "$installation/lib/*" "$here/NodeCommands.java" "$release"
+    store_sites
+fi
 
 # The shards' ports follow from the Raft port, and with the default they would be those of other releases.
 set --

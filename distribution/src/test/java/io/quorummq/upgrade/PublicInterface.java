@@ -2,6 +2,7 @@
 package io.quorummq.upgrade;
 
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,7 +13,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 
 /**
- * Lists the public interface of the product, one line per command option or public method. This class must be able to
+ * Lists the public interface of the product, one line per command option, public method or enum constant. This class must be able to
  * run with the JAR files of any version.
  */
 final class PublicInterface {
@@ -27,7 +28,17 @@ final class PublicInterface {
             "io.quorummq.jms.QuorumMqConnectionFactory",
             "io.quorummq.jms.CmqDelay",
             "io.quorummq.jms.CmqTags",
-            "io.quorummq.jms.jndi.QuorumMqInitialContextFactory");
+            "io.quorummq.jms.jndi.QuorumMqInitialContextFactory",
+            "io.quorummq.plugin.BrokerEvent",
+            "io.quorummq.plugin.BrokerEvent$Type",
+            "io.quorummq.plugin.BrokerEventListener",
+            "io.quorummq.plugin.BrokerPlugin",
+            "io.quorummq.plugin.IncomingMessage",
+            "io.quorummq.plugin.MessagePolicy",
+            "io.quorummq.plugin.MessageRejectedException",
+            "io.quorummq.plugin.PluginContext",
+            "io.quorummq.plugins.EventLogWriter",
+            "io.quorummq.plugins.JsonSchemaPolicy");
 
     private PublicInterface() {}
 
@@ -41,7 +52,11 @@ final class PublicInterface {
         for (var name : CLASSES) {
             if (PublicInterface.class.getResource("/" + name.replace('.', '/') + ".class") != null) {
                 lines.add("class " + name);
-                methods(Class.forName(name)).forEach(lines::add);
+                var type = Class.forName(name);
+                methods(type).forEach(lines::add);
+                Stream.of(type.getFields())
+                        .filter(Field::isEnumConstant)
+                        .forEach(constant -> lines.add(constant.toString()));
             }
         }
         return lines;

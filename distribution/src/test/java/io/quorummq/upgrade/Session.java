@@ -65,7 +65,9 @@ final class Session {
             "connections",
             "definitions",
             "message",
-            "config");
+            "config",
+            "plugins",
+            "standby");
 
     private final String home;
     private final int cmqPort;

@@ -11,18 +11,21 @@ import io.quorummq.config.PortSettings;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.CommandType;
+import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.Target;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** Tests that a node has every command of the released versions, with the same target and arguments. */
+/** Tests that a node has every command of the released versions, with the same target, arguments and response. */
 final class ReleasedCommandsTest {
     private static Node node;
 
@@ -45,7 +48,9 @@ final class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/old-release-files/0.3.0/node-commands.txt", delimiter = '|')
+    @CsvFileSource(
+            resources = {"/old-release-files/0.3.0/node-commands.txt", "/old-release-files/0.4.0/node-commands.txt"},
+            delimiter = '|')
     void commandIsReadAndWrittenAsReleased(String name, Target target, String required, String optional) {
         var type = node.assembly().services().handlerOf(name).orElseThrow().type();
         var shortest = with(new ClusterRequest(name, Map.of()), required);
@@ -54,6 +59,30 @@ final class ReleasedCommandsTest {
         assertThat(type.target()).isEqualTo(target);
         assertThat(resend(type, shortest)).isEqualTo(shortest);
         assertThat(resend(type, longest)).isEqualTo(longest);
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/old-release-files/0.4.0/command-responses.txt", delimiter = '|', quoteCharacter = '`')
+    void responseIsReadAndWrittenAsReleased(String name, String released) {
+        var type = node.assembly().services().handlerOf(name).orElseThrow().type();
+
+        var written = JsonCodec.bytes(JsonCodec.parse(released, type.response()));
+
+        assertIncludes(name, JsonCodec.parse(written, Object.class), JsonCodec.parse(released, Object.class));
+    }
+
+    /** Compares JSON values. An object may have gained members, because a released version ignores them. */
+    private static void assertIncludes(String path, @Nullable Object written, @Nullable Object released) {
+        if (released instanceof Map<?, ?> expected && written instanceof Map<?, ?> actual) {
+            expected.forEach((member, value) -> assertIncludes(path + "." + member, actual.get(member), value));
+        } else if (released instanceof List<?> expected && written instanceof List<?> actual) {
+            assertThat(actual).as(path).hasSameSizeAs(expected);
+            for (var i = 0; i < expected.size(); i++) {
+                assertIncludes(path + "[" + i + "]", actual.get(i), expected.get(i));
+            }
+        } else {
+            assertThat(written).as(path).isEqualTo(released);
+        }
     }
 
     /** An argument without a value in the table has its name as its value. */

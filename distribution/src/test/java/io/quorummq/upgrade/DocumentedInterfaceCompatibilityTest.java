@@ -16,6 +16,7 @@ import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class DocumentedInterfaceCompatibilityTest {
     private static final long HEAP_BYTES = 1L << 30;
     private static final Pattern PROPERTY = Pattern.compile("\\$\\{quorummq[^}]+}");
+    private static final Set<String> CLUSTER_STATUS = Set.of("quorummq cluster status --json", "REST GET /cluster");
 
     private final ReleaseFixtures release;
 
@@ -71,7 +73,11 @@ final class DocumentedInterfaceCompatibilityTest {
             var differences = new SoftAssertions();
             for (var line : lines("session.txt")) {
                 var request = Session.request(line);
-                var former = words(line.substring(request.length() + " => ".length()));
+                var former = new ArrayList<>(words(line.substring(request.length() + " => ".length())));
+                if (CLUSTER_STATUS.contains(request)) {
+                    // A node reads its version from the manifest of its JAR file, which a node in this process lacks.
+                    former.remove("version");
+                }
                 differences
                         .assertThat(words(session.perform(request)))
                         .as(line)

@@ -11,7 +11,8 @@ import java.nio.file.Path;
 public enum ReleaseFixtures {
     V0_1_0("0.1.0", 1, 0),
     V0_2_0("0.2.0", 3, 16_430),
-    V0_3_0("0.3.0", 4, 16_450);
+    V0_3_0("0.3.0", 4, 16_450),
+    V0_4_0("0.4.0", 5, 16_470);
 
     private static final Path DIRECTORY = Path.of("src/test/resources/old-release-files");
 

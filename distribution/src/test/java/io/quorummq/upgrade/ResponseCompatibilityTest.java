@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** Tests that the responses to cluster commands have the encodings of the last release, by comparing with its classes. */
+/** Tests that the responses to cluster commands have the encodings of release 0.3.0, by comparing with its classes. */
 final class ResponseCompatibilityTest {
     /** Commands print these with {@code --json}, so even the order of their members stays. */
     private static final Set<String> PRINTED = Set.of(
@@ -59,7 +59,7 @@ final class ResponseCompatibilityTest {
     }
 
     @Test
-    void lastReleaseIgnoresTheVersionAndBackupAgeOfANode() throws Exception {
+    void oldReleaseIgnoresTheVersionAndBackupAgeOfANode() throws Exception {
         var added = ",\"version\":\"1.0\",\"backupAgeSeconds\":9";
         var json = """
                 {"cluster":"c","shards":[{"shard":"0","leader":"n1","term":7,"replicas":[{"id":"n1","uuid":"u",

@@ -207,6 +207,10 @@ final class StoredCluster implements AutoCloseable, InstantSource {
                 LOGIN.secretKey());
     }
 
+    List<InstanceDirectory> homes() {
+        return homes;
+    }
+
     /** Returns the data directory of the first node. */
     Path data() {
         return homes.get(0).data();

@@ -342,7 +342,7 @@ abstract class StoredDataContract {
         }
     }
 
-    private static List<Message> received(MessageConsumer consumer, int count) throws JMSException {
+    static List<Message> received(MessageConsumer consumer, int count) throws JMSException {
         var messages = new ArrayList<Message>();
         while (messages.size() < count) {
             messages.add(Objects.requireNonNull(consumer.receive(WAIT.toMillis())));

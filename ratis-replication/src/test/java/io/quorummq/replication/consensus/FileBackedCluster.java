@@ -176,7 +176,8 @@ final class FileBackedCluster implements AutoCloseable {
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
                 .untilAsserted(() -> assertThat(nodes).allSatisfy(node -> {
                     // A follower may have taken its checkpoint before it had finished its first segment.
-                    var hasFirstSegment = segments(node).get(0).matches("log_(0-.*|inprogress_0)");
+                    var hasFirstSegment =
+                            segments(node).stream().anyMatch(name -> name.matches("log_(0-.*|inprogress_0)"));
                     if (hasFirstSegment) {
                         node.raft.checkpointSoon();
                     }

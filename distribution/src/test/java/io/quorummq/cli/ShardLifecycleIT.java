@@ -10,6 +10,7 @@ import io.quorummq.config.Port;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the shards of a cluster are created, balanced, and follow the changes of its nodes. */
+@LongGroup.Shards
 final class ShardLifecycleIT {
     @Test
     void shardsFollowTheNodesOfTheCluster(@TempDir Path directory) throws Exception {

@@ -14,6 +14,7 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.restore.OldBrokerFiles;
 import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests metrics, the console's cluster status, backup, restore, definitions, moves and import with several shards. */
+@LongGroup.Shards
 final class ShardedOperationsIT {
     private static final Credential ACME = new Credential("acme", "keyForTests");
     private static final Credential GLOBEX = new Credential("globex", "keyForTests");

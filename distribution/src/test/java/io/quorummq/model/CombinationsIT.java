@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.system.TestCluster;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import io.quorummq.upgrade.OldRelease;
 import io.quorummq.upgrade.ReleaseFixtures;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * Runs generated combinations of features on one shard and on a spread tenant, and compares both with the model.
  * docs/internals/combination-testing.md describes its system properties.
  */
+@LongGroup.Seeds
 final class CombinationsIT {
     private static final Logger LOG = LoggerFactory.getLogger(CombinationsIT.class);
     private static final String PROPERTY = "quorummq.test.model.";

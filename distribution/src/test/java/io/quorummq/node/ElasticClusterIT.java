@@ -14,6 +14,7 @@ import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a cluster with more nodes than copies grows, heals and shrinks while a client keeps sending. */
+@LongGroup.Shards
 final class ElasticClusterIT {
     private static final Credential ACME = new Credential("AKIDacme", "key");
 

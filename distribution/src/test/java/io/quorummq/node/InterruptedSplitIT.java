@@ -17,6 +17,7 @@ import io.quorummq.control.shard.Shard;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.StoreCopy;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a tenant under load has exactly one owner, and all its messages, whatever happens to its split. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongGroup.Shards
 final class InterruptedSplitIT {
     private ShardedCluster cluster;
     private SplitTenant acme;

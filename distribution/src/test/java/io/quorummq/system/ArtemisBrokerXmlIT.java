@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.FaultPrerequisite;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the unchanged {@code broker.xml} of an Artemis instance on nodes that each have their own network. */
+@LongGroup.Packages
 class ArtemisBrokerXmlIT {
     private static final Path FILE =
             Path.of("..", "core", "src", "test", "resources", "artemis-instance", "broker.xml");

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.node.restore.OldBrokerFiles;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that messages imported from an Artemis broker have the same guarantees as the cluster's own messages. */
+@LongGroup.Recovery
 final class ArtemisImportIT {
     private static final long RECEIVE_MILLIS = 60_000;
     /** The metric for delayed messages stored on disk. The old broker kept these messages in memory. */

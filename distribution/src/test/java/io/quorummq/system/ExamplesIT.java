@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs copies of the programs in {@code docs/examples} against one node, with the commands of the manual. */
+@LongGroup.Clients
 final class ExamplesIT {
     private static final Path DOCS = Path.of("..", "docs");
     /** Long enough for Maven and npm to download the dependencies. */

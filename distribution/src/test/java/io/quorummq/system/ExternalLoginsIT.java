@@ -13,6 +13,7 @@ import io.quorummq.console.ConsoleClient;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests external logins on three nodes with two shards, against OpenLDAP and an OIDC issuer on loopback. */
 @Tag("timing")
 @Timeout(120)
+@LongGroup.Clients
 final class ExternalLoginsIT {
     private static final Duration CACHE_TIME = Duration.ofSeconds(6);
     private static final String STORE_PASSWORD = "changeit1";

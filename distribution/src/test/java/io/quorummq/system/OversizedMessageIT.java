@@ -15,6 +15,7 @@ import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.quorummq.config.Port;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a node with a 256 MB heap rejects STOMP and MQTT messages of 50 MB, gives the reason, and keeps serving. */
+@LongGroup.Limits
 final class OversizedMessageIT {
     private static final int BODY_BYTES = 50 << 20;
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.Session;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a node whose heap is too small for the stored data reports the heap that it needs, and loads all queues
  * when given that heap.
  */
+@LongGroup.Limits
 final class SmallHeapIT {
     private static final int MESSAGES = 1500;
     private static final int BODY_BYTES = 50_000;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
 import io.quorummq.rest.json.JsonValues;
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * applications and a non-JMS AMQP client.
  */
 @Timeout(120)
+@LongGroup.Clients
 final class ThirdPartyClientsIT {
     private static final int MESSAGES = 20;
     private static final long SOON = 20;

@@ -3,6 +3,7 @@ package io.quorummq.core.delay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the assignment of messages to buckets and the times at which buckets are scanned. */
+@LongGroup.Seeds
 final class TimingWheelTest {
     private static final long NOON = Instant.parse("2026-03-01T12:00:30Z").toEpochMilli();
 

@@ -3,6 +3,7 @@ package io.quorummq.core.visibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+@LongGroup.Seeds
 class VisibilityTableTest {
     private final HiddenMessageTotals totals = new HiddenMessageTotals();
     private final VisibilityTable<String> table = new VisibilityTable<>(totals);

@@ -4,6 +4,7 @@ package io.quorummq.localcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the disk faults really take effect: a disk fills up, fails, loses data that was not fsynced, or becomes
  * slow.
  */
+@LongGroup.FaultsDisks
 final class NodeDiskIT {
     private static final int MEGABYTES = 64;
     private static final Duration SLOW = Duration.ofMillis(300);

@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.io.IOException;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * Runs three replicas with the production state machine, files, fence and log writer on simulated disks and a simulated
  * Raft log. {@code -Dquorummq.test.seed=} repeats a run, and {@code -Dquorummq.test.simulation.steps=} sets its length.
  */
+@LongGroup.Seeds
 final class ConsensusSimulationTest {
     private static final System.Logger LOG = System.getLogger(ConsensusSimulationTest.class.getName());
     private static final long STEPS = Long.getLong("quorummq.test.simulation.steps", 200_000);

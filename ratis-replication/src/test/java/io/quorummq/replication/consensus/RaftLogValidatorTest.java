@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.replication.leadership.RecordedLogOutcomes;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the validation of logs that Ratis itself wrote and that were then damaged as by a power failure or a bad disk.
  */
 @Tag("slow")
+@LongGroup.Seeds
 final class RaftLogValidatorTest {
     private static final int SHORT = 20;
     private static final int LONG = 2_000;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.consensus.PeerRequests.Append;
 import io.quorummq.replication.consensus.PeerRequests.Transport;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @Tag("slow")
 @Isolated("changes the log level")
+@LongGroup.Seeds
 final class RaftRaceTest {
     private static final System.Logger LOG = System.getLogger(RaftRaceTest.class.getName());
     private static final String RATIS = "org.apache.ratis";

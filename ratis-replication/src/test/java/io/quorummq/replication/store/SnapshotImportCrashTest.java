@@ -4,6 +4,7 @@ package io.quorummq.replication.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * Tests importing a snapshot from another replica, with a crash or a disk error at every step.
  * {@code -Dquorummq.test.seed=} repeats a run.
  */
+@LongGroup.Seeds
 final class SnapshotImportCrashTest {
     private static final System.Logger LOG = System.getLogger(SnapshotImportCrashTest.class.getName());
 

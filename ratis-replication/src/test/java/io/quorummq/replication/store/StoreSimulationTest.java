@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dquorummq.test.seed=} repeats a run, and {@code -Dstore.simulation.effort=} multiplies its length.
  */
 @Tag("slow")
+@LongGroup.Seeds
 final class StoreSimulationTest {
     private static final System.Logger LOG = System.getLogger(StoreSimulationTest.class.getName());
     private static final int EFFORT = Integer.getInteger("store.simulation.effort", 1);

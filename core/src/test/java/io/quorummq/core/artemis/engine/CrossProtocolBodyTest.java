@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import jakarta.jms.BytesMessage;
 import java.io.ByteArrayInputStream;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that a message body sent over one protocol can be received over every other protocol. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongGroup.Seeds
 class CrossProtocolBodyTest {
     private static final int MEBIBYTE = 1 << 20;
 

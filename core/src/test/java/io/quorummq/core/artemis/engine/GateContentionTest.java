@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests CMQ receivers, callers that cancel their receives, and JMS consumers competing for the messages of one queue.
  */
 @Tag("slow")
+@LongGroup.Seeds
 class GateContentionTest {
     private static final int SENDERS = 2;
     private static final int BATCHES = 60;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * across restarts. Every delivery must be the oldest unconsumed message of a group that no consumer holds.
  */
 @Tag("slow")
+@LongGroup.Seeds
 final class OrderedGroupsModelTest {
     private static final String SETTINGS = """
             <max-size-messages>15</max-size-messages>

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.message.Delivery;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
+@LongGroup.Seeds
 class RewindModelTest {
     private static final int STEPS = Integer.getInteger("quorummq.test.rewind.steps", 80);
     private static final Duration WINDOW = Duration.ofHours(10);

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@LongGroup.Seeds
 final class WildcardIndexTest {
     @Test
     void findsTheSameEntriesAsArtemisAndEachOnlyOnce() throws Exception {

@@ -77,14 +77,17 @@ final class GateReportTest {
     @Test
     void everyLongGroupRequiresTheClassesWithItsAnnotation() throws IOException {
         source("GateTest", "class", "");
+        result("GateTest", 1, "");
         for (var annotation : LongGroup.class.getClasses()) {
             var tags = annotation.getAnnotationsByType(Tag.class);
-            var group = tags[1].value().substring(LongGroup.TAG_PREFIX.length());
+            var group = tags[tags.length - 1].value().substring(LongGroup.TAG_PREFIX.length());
             var name = annotation.getSimpleName();
             assertThat(report(group, "")).as("empty group").isFalse();
             source(name + "IT", "@LongGroup." + name + "\nclass", "");
 
-            assertThat(tags[0].value()).isEqualTo("long");
+            assertThat(report(""))
+                    .as("the gate omits %s", group)
+                    .isEqualTo(tags[0].value().equals("long"));
             assertThat(report(group, "")).as(group).isFalse();
             result(name + "IT", 1, "");
             assertThat(report(group, "")).as(group).isTrue();

@@ -3,6 +3,7 @@ package io.quorummq.control.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Runs the control plane through random {@link History histories}. A failure names the seed that repeats it as the first
  * history.
  */
+@LongGroup.Seeds
 class ControlPlaneSimulationTest {
     /** The seed changes with the sources, so successive builds simulate different histories. */
     private static final int HISTORIES = Integer.getInteger("quorummq.test.simulation.histories", 100);

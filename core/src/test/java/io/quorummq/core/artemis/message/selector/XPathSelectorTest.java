@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.message.selector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.xml.sax.InputSource;
 
 @Timeout(60)
+@LongGroup.Seeds
 final class XPathSelectorTest {
     @BeforeAll
     static void install() {

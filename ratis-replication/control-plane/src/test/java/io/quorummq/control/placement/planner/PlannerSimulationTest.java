@@ -3,6 +3,7 @@ package io.quorummq.control.placement.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.Rotation;
 import io.quorummq.testing.TestSeed;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * Runs the planner through random histories of faults and operator commands. {@link StepChecker} checks each step and
  * {@link OutcomeChecker} the results. {@code -Dquorummq.test.seed=} repeats a run.
  */
+@LongGroup.Seeds
 class PlannerSimulationTest {
     /** The seed changes with the sources, so successive builds simulate different histories. */
     private static final int HISTORIES = Boolean.getBoolean(Rotation.COMPLETE_PROPERTY) ? 10_000 : 2_000;

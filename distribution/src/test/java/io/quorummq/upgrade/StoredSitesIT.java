@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cli.InProcessCommand;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests disaster recovery from the log archive and the standby that {@code store_sites} in make.sh recorded. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@LongGroup.Upgrade
 final class StoredSitesIT {
     private static final ReleaseFixtures RELEASE = ReleaseFixtures.V0_4_0;
     private static final Duration PATIENCE = Duration.ofMinutes(2);

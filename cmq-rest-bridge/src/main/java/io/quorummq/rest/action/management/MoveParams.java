@@ -5,6 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageSelection;
 import io.quorummq.rest.action.RequestParams;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -19,15 +20,19 @@ final class MoveParams {
     private MoveParams() {}
 
     static MessageSelection selection(RequestParams params) {
+        return new MessageSelection(
+                ids(params),
+                params.text("sourceQueue").orElse(""),
+                params.text("reason").orElse(""),
+                params.text("selector").orElse(""));
+    }
+
+    static Set<Long> ids(RequestParams params) {
         var ids = params.texts("msgId");
         if (ids.size() > IDS_MAX) {
             throw CmqError.BATCH_SIZE.because("msgId", ids.size(), "1 to " + IDS_MAX);
         }
-        return new MessageSelection(
-                ids.stream().map(MoveParams::id).collect(Collectors.toSet()),
-                params.text("sourceQueue").orElse(""),
-                params.text("reason").orElse(""),
-                params.text("selector").orElse(""));
+        return ids.stream().map(MoveParams::id).collect(Collectors.toSet());
     }
 
     private static long id(String text) {

@@ -25,6 +25,7 @@ import io.quorummq.cli.instance.RunCommand;
 import io.quorummq.cli.logging.LoggingSetup;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.queue.MessageCommand;
+import io.quorummq.cli.queue.QuarantineCommand;
 import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
@@ -87,6 +88,7 @@ public final class Main {
         all.put("send", () -> new SendCommand(cmq(), System.in));
         all.put("receive", () -> new ReceiveCommand(cmq(), System.out));
         all.put("message", () -> new MessageCommand(cmq()));
+        all.put("quarantine", () -> new QuarantineCommand(cmq(), ConfirmationPrompt.ofTerminal()));
         all.put("topic", () -> new TopicCommand(cmq()));
         all.put("tenant", () -> new TenantCommand(cmq()));
         all.put("subscription", () -> new SubscriptionCommand(cmq()));

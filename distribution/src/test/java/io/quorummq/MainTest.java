@@ -45,6 +45,7 @@ final class MainTest {
                         "send",
                         "receive",
                         "message",
+                        "quarantine",
                         "topic",
                         "subscription",
                         "publish",

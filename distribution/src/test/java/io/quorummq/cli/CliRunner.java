@@ -14,6 +14,7 @@ import io.quorummq.cli.cluster.ConfigCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.queue.MessageCommand;
+import io.quorummq.cli.queue.QuarantineCommand;
 import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
@@ -101,6 +102,7 @@ record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, b
         known.put("receive", () -> new ReceiveCommand(commands, new PrintStream(bytes)));
         known.put("message", () -> new MessageCommand(commands));
         known.put("publish", () -> new PublishCommand(commands, in));
+        known.put("quarantine", () -> new QuarantineCommand(commands, consent));
         known.put("topic", () -> new TopicCommand(commands));
         known.put("subscription", () -> new SubscriptionCommand(commands));
         known.put("connections", () -> new ConnectionsCommand(commands));

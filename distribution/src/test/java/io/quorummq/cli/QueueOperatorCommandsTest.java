@@ -46,6 +46,27 @@ final class QueueOperatorCommandsTest {
     }
 
     @Test
+    void quarantineCommandsDestroyNothingByAccident(@TempDir Path directory) throws IOException {
+        var file = Files.writeString(directory.resolve("earlier"), "kept");
+
+        assertThat(shell.runExpecting(1, "quarantine export DLQ 1", file.toString())
+                        .err())
+                .contains("already exists");
+        assertThat(shell.runExpecting(1, "quarantine export DLQ 1", file + ".new")
+                        .err())
+                .contains("msgId=1");
+        assertThat(directory.toFile().list()).containsExactly("earlier");
+        assertThat(shell.runExpecting(2, "quarantine discard DLQ").err()).contains("--all");
+        assertThat(shell.atTerminal(false)
+                        .runExpecting(1, "quarantine discard DLQ --all")
+                        .err())
+                .contains("not confirmed");
+        assertThat(shell.atTerminal(false).out("quarantine discard DLQ --all --yes --json"))
+                .isEqualTo("{\"msgCount\":0,\"skipped\":0,\"problem\":\"\"}");
+        assertThat(shell.runExpecting(1, "quarantine list acme.orders").err()).contains("--tenant");
+    }
+
+    @Test
     void listPrintsCountsOnTerminalAndNamesWhenPiped() {
         fill("listed.a", 1);
         fill("listed.b", 3);

@@ -250,6 +250,10 @@ final class QueueManagementTest {
                 "BrowseMessages queueName=ExpiryQueue",
                 "DescribeConsumers queueName=ExpiryQueue",
                 "QueryMessageTrace queueName=ExpiryQueue",
+                "ListQuarantined queueName=ExpiryQueue",
+                "ExportQuarantined queueName=ExpiryQueue msgId=1",
+                "RetryQuarantined queueName=com.seen all=1",
+                "DiscardQuarantined queueName=com.seen all=1",
                 "PurgeQueue queueName=com.seen",
                 "DiscardMessages queueName=com.seen",
                 "MoveMessages queueName=DLQ targetQueue=com.seen",
@@ -271,6 +275,9 @@ final class QueueManagementTest {
     MoveMessages queueName=DLQ rate=0                      | 1 to 100000
     MoveMessages queueName=DLQ targetQueue=DLQ             | other than queueName
     MoveMessages queueName=DLQ targetQueue=nowhere         | targetQueue=nowhere
+    DiscardQuarantined queueName=DLQ msgId.1=              | all=false
+    DiscardQuarantined queueName=DLQ msgId.1=1 all=1       | all=true
+    ExportQuarantined queueName=DLQ msgId=1 offset=-1      | offset=-1
     CancelMove moveId=1                                    | DescribeMoves
     RemoveQueue queueName=DLQ                              | dead-letter-address
     DeclareQueue queueName=quorummq.delay.1                | reserved by the broker

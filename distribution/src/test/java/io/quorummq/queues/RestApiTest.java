@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +51,8 @@ final class RestApiTest {
         <security-settings>
           <security-setting match="guarded"><permission type="send" roles="producer"/></security-setting>
         </security-settings>
-        <address-settings>""";
+        <address-settings>
+          <address-setting match="prices"><default-last-value-key>key</default-last-value-key></address-setting>""";
 
     private static TestNode node;
     private static Map<String, Object> document;
@@ -73,6 +75,7 @@ final class RestApiTest {
         manageQueue();
         controlLeases();
         redriveAndDiscard();
+        manageQuarantine();
         rewindAndTrace();
         publishToSubscription();
         manageTenant();
@@ -288,6 +291,31 @@ final class RestApiTest {
         assertThat(status("DELETE /moves/unknown")).isEqualTo(404);
         assertThat(members(call("GET /queues/dead/messages"), "messages", "id")).isEmpty();
         receive("jobs", 1);
+    }
+
+    private static void manageQuarantine() throws Exception {
+        try (var jms = new JmsConnectionFactory("amqp://127.0.0.1:" + node.port(Port.AMQP))
+                .createContext(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey())) {
+            // A last-value queue cannot read a key that is not a string.
+            for (var key = 0; key < 40; key++) {
+                jms.createProducer().setProperty("key", key).send(jms.createQueue("prices"), "price " + key);
+            }
+        }
+        var path = " /queues/prices/quarantine";
+        var ids = await().atMost(PATIENCE)
+                .until(() -> members(call("GET" + path), "messages", "id"), all -> all.size() == 40);
+        var rest = call(
+                "GET" + path + "?cursor=" + call("GET" + path + "?limit=39").get("nextCursor"));
+        var chunk = call("GET" + path + "/export?messageId=" + ids.get(0));
+
+        assertThat(members(rest, "messages", "id")).containsExactly(ids.get(39));
+        assertThat(Base64.getDecoder().decode((String) chunk.get("data")))
+                .asString(UTF_8)
+                .endsWith("price 0");
+        assertThat(call("POST" + path + "/retry", "{'messageIds': ['%s']}".formatted(ids.get(0))))
+                .containsEntry("skipped", 1);
+        assertThat(status("POST" + path + "/discard")).isEqualTo(400);
+        assertThat(call("POST" + path + "/discard", "{'all': true}")).isEqualTo(Map.of("messages", 40, "skipped", 0));
     }
 
     private static void rewindAndTrace() throws Exception {

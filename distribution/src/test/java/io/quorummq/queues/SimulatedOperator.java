@@ -14,6 +14,7 @@ import io.quorummq.cli.cluster.ConfigCommand;
 import io.quorummq.cli.cluster.ShardCommand;
 import io.quorummq.cli.instance.BackupCommand;
 import io.quorummq.cli.queue.MessageCommand;
+import io.quorummq.cli.queue.QuarantineCommand;
 import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cli.queue.ReceiveCommand;
 import io.quorummq.cli.queue.SendCommand;
@@ -67,6 +68,7 @@ final class SimulatedOperator {
         all.put("send", () -> new SendCommand(commands(), InputStream.nullInputStream()));
         all.put("receive", () -> new ReceiveCommand(commands(), new PrintStream(OutputStream.nullOutputStream())));
         all.put("message", () -> new MessageCommand(commands()));
+        all.put("quarantine", () -> new QuarantineCommand(commands(), question -> Optional.empty()));
         all.put("topic", () -> new TopicCommand(commands()));
         all.put("trace", () -> new TraceCommand(commands()));
         all.put("tenant", () -> new TenantCommand(commands()));

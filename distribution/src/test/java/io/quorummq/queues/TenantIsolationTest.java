@@ -83,6 +83,10 @@ final class TenantIsolationTest extends SharedNodeTestBase {
             for (var action : List.of(
                     "BrowseMessages queueName=",
                     "PurgeQueue queueName=",
+                    "ListQuarantined queueName=",
+                    "ExportQuarantined msgId=1 queueName=",
+                    "RetryQuarantined all=1 queueName=",
+                    "DiscardQuarantined all=1 queueName=",
                     "RemoveQueue queueName=",
                     "DescribeConsumers queueName=",
                     "PutMessage msgBody=x queueName=",
@@ -105,6 +109,10 @@ final class TenantIsolationTest extends SharedNodeTestBase {
                         "SetTenantAttributes maxQps=none tenantName=" + other.tenant))
                 .map(other::outcome)
                 .containsOnly("4000/10461");
+        owner.call("ListQuarantined queueName=secret");
+        shared.command("quarantine list " + owner.address("secret") + " --tenant " + owner.tenant);
+        assertThat(other.outcome("ListQuarantined queueName=$sys.mqtt.sessions"))
+                .isEqualTo("4440/10100");
         shared.command("send secret by-operator --tenant " + owner.tenant);
         assertThat(owner.call("ReceiveMessage queueName=secret").text("msgBody"))
                 .isEqualTo("by-operator");

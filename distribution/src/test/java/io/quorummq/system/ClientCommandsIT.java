@@ -30,6 +30,8 @@ final class ClientCommandsIT {
         queue rewind q --to=-1s --dry-run
         queue move q DLQ
         queue browse DLQ
+        quarantine list q
+        quarantine discard q --all --json
         connections
         credential add other
         cluster status

@@ -20,12 +20,16 @@ import io.quorummq.rest.action.management.DescribeSubscriptions;
 import io.quorummq.rest.action.management.DescribeTenants;
 import io.quorummq.rest.action.management.DescribeTopics;
 import io.quorummq.rest.action.management.DiscardMessages;
+import io.quorummq.rest.action.management.DiscardQuarantined;
+import io.quorummq.rest.action.management.ExportQuarantined;
+import io.quorummq.rest.action.management.ListQuarantined;
 import io.quorummq.rest.action.management.MoveMessages;
 import io.quorummq.rest.action.management.PauseQueue;
 import io.quorummq.rest.action.management.PurgeQueue;
 import io.quorummq.rest.action.management.PutMessage;
 import io.quorummq.rest.action.management.RemoveQueue;
 import io.quorummq.rest.action.management.ResumeQueue;
+import io.quorummq.rest.action.management.RetryQuarantined;
 import io.quorummq.rest.action.management.SetAckTimeout;
 import io.quorummq.rest.action.message.BatchDeleteMessage;
 import io.quorummq.rest.action.message.BatchExtendLease;
@@ -152,6 +156,10 @@ public final class ActionRegistry {
                 new DiscardMessages(),
                 new DescribeMoves(),
                 new CancelMove(),
+                new ListQuarantined(),
+                new ExportQuarantined(),
+                new RetryQuarantined(),
+                new DiscardQuarantined(),
                 new PurgeQueue(),
                 new PauseQueue(),
                 new ResumeQueue(),

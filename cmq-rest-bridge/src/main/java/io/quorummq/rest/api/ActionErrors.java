@@ -68,7 +68,10 @@ final class ActionErrors {
         var summary = switch (type) {
             case INTERNAL_ERROR -> "The node failed to process the request";
             case OUTCOME_UNKNOWN -> "The request was interrupted";
-            case UNAVAILABLE -> "The request cannot be served at the moment";
+            case UNAVAILABLE ->
+                error == CmqError.UNKNOWN_ACTION
+                        ? "The leader runs an older release that lacks this operation"
+                        : "The request cannot be served at the moment";
             case STORAGE_FULL ->
                 error == CmqError.DEAD_LETTER_REJECTED ? summaryOf(error, names) : "There is no room for more messages";
             default -> summaryOf(error, names);

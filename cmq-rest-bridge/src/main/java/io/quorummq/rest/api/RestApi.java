@@ -106,6 +106,7 @@ public final class RestApi {
                 new MessageResource(),
                 new LeaseResource(),
                 new DeadLetterResource(),
+                new QuarantineResource(),
                 new TopicResource(),
                 new SubscriptionResource(),
                 new TraceResource(),

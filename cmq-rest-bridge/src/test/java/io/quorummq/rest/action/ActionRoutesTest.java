@@ -54,6 +54,7 @@ final class ActionRoutesTest {
             owner of dead: tdmq:DescribeCmqDeadLetterSourceQueues
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
             holder of queue q: PutMessage RemoveQueue CloseConsumer PauseQueue ResumeQueue SetAckTimeout
+            holder of queue q: ListQuarantined ExportQuarantined RetryQuarantined DiscardQuarantined
             holder of connection c: CloseConnection
             holder of queue q: DescribeHistory
             home: DescribeAddressSettings

@@ -68,6 +68,12 @@ final class ActionErrorsTest {
     }
 
     @Test
+    void unknownActionIsExplainedByTheReleaseOfTheLeader() {
+        assertThat(problem(CmqError.UNKNOWN_ACTION.naming("ListQuarantined")).detail())
+                .contains("older release");
+    }
+
+    @Test
     void limitIsRemovedWithNull() {
         assertThat(problem(CmqError.OUT_OF_RANGE.because("maxQps", 0, "1 to 9, or none"))
                         .detail())

@@ -52,6 +52,9 @@ public interface QueueManagement {
     /** Deletes every message in any state and completes with the number of deleted messages. */
     CompletionStage<Long> purge(String queue);
 
+    /** Returns the operations on the unreadable messages of a queue, which may be that of a push subscription. */
+    QuarantineManagement quarantine(String queue);
+
     /** Stops or restarts the delivery of a durable queue's messages to all consumers. */
     CompletionStage<Void> setPaused(String queue, boolean isPaused);
 

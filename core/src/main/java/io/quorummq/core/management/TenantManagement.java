@@ -79,6 +79,11 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     }
 
     @Override
+    public QuarantineManagement quarantine(String queue) {
+        return byAddress.quarantine(addressOf(queue));
+    }
+
+    @Override
     public CompletionStage<Void> setPaused(String queue, boolean isPaused) {
         return byAddress.setPaused(addressOf(queue), isPaused);
     }

@@ -6,6 +6,7 @@ import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.management.Inventory.ClientInfo;
 import io.quorummq.core.management.MessageMove;
+import io.quorummq.core.management.QuarantineManagement;
 import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.management.QueueManagement.BrowseRequest;
@@ -95,6 +96,11 @@ record ArtemisManagement(
         return control.call(() -> clear.apply(queue))
                 .thenCompose(cleared -> cleared)
                 .thenApply(done -> count);
+    }
+
+    @Override
+    public QuarantineManagement quarantine(String name) {
+        return new QuarantineManager(operator, name, control);
     }
 
     @Override

@@ -10,6 +10,7 @@
     <Logger name="io.quorummq.system" level="INFO"/>
     <Logger name="io.quorummq.queues" level="INFO"/>
     <Logger name="io.quorummq.model" level="INFO"/>
+    <Logger name="io.quorummq.content" level="INFO"/>
     <Logger name="com.qcloud.cmq" level="OFF"/>
     <Root level="ERROR">
       <AppenderRef ref="console"/>

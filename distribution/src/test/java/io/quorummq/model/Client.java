@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Sends and receives over one protocol. Each call has its own connection, so a cluster can restart between two. */
-interface Client {
+public interface Client {
     /** How long a message may take to arrive, in addition to its delay. */
     Duration PATIENCE = Duration.ofSeconds(Long.getLong("quorummq.test.model.patience-seconds", 90));
 
@@ -30,7 +30,7 @@ interface Client {
     final class RejectedException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        RejectedException(String reason) {
+        public RejectedException(String reason) {
             super(reason);
         }
     }

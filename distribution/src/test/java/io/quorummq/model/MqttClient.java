@@ -24,7 +24,7 @@ import org.eclipse.paho.mqttv5.common.packet.MqttReturnCode;
 import org.eclipse.paho.mqttv5.common.packet.UserProperty;
 
 /** Uses MQTT 5 with QoS 1 and sessions that end with their connection. */
-record MqttClient(String endpoint, Credential login) implements Client {
+public record MqttClient(String endpoint, Credential login) implements Client {
     private static final int QOS = 1;
 
     @Override
@@ -87,8 +87,9 @@ record MqttClient(String endpoint, Credential login) implements Client {
         return destination.address().replace('.', '/');
     }
 
-    private MqttAsyncClient connect() throws MqttException {
+    public MqttAsyncClient connect() throws MqttException {
         var options = new MqttConnectionOptions();
+        options.setConnectionTimeout((int) PATIENCE.toSeconds());
         options.setUserName(login.secretId());
         options.setPassword(login.secretKey().getBytes(UTF_8));
         var client = new MqttAsyncClient("tcp://" + endpoint, UUID.randomUUID().toString(), new MemoryPersistence());
@@ -96,7 +97,7 @@ record MqttClient(String endpoint, Credential login) implements Client {
         return client;
     }
 
-    private static void close(MqttAsyncClient client) throws MqttException {
+    public static void close(MqttAsyncClient client) throws MqttException {
         client.disconnectForcibly(0, 1000, client.isConnected());
         client.close(true);
     }

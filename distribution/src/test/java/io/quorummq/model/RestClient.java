@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Uses the REST API, through which scenarios also manage their destinations. */
-record RestClient(URI endpoint, Credential login) implements Client {
+public record RestClient(URI endpoint, Credential login) implements Client {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -97,21 +97,25 @@ record RestClient(URI endpoint, Credential login) implements Client {
 
     /** Returns the number of messages that a queue has in all states. */
     long count(Destination queue) throws Exception {
-        var attributes = call("GET", queue.path());
+        return count(queue.path());
+    }
+
+    public long count(String path) throws Exception {
+        var attributes = call("GET", path);
         return Stream.of("visibleMessages", "leasedMessages", "delayedMessages")
                 .mapToLong(attributes::number)
                 .sum();
     }
 
-    ResponseRow call(String method, String path) throws Exception {
+    public ResponseRow call(String method, String path) throws Exception {
         return call(method, path, "");
     }
 
-    ResponseRow call(String method, String path, Map<String, ?> members) throws Exception {
+    public ResponseRow call(String method, String path, Map<String, ?> members) throws Exception {
         return call(method, path, new String(JsonValues.bytes(members), UTF_8));
     }
 
-    ResponseRow call(String method, String path, String json) throws Exception {
+    public ResponseRow call(String method, String path, String json) throws Exception {
         var basic = Base64.getEncoder().encodeToString((login.secretId() + ":" + login.secretKey()).getBytes(UTF_8));
         var request = HttpRequest.newBuilder(endpoint.resolve("/api/v1" + path))
                 .header("Authorization", "Basic " + basic)

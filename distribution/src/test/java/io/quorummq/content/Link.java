@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.content;
+
+import io.quorummq.model.Client.RejectedException;
+import java.time.Duration;
+import java.util.List;
+
+/** A client connection that either sends, or receives from one queue. */
+@SuppressWarnings("try") // Each client library has its own exceptions.
+interface Link extends AutoCloseable {
+    Duration PATIENCE = Duration.ofMinutes(3);
+    int POLL_MILLIS = 1000;
+
+    /** Waits for the confirmation. After a {@link RejectedException}, the connection may be closed. */
+    void send(String queue, Specimen message) throws Exception;
+
+    /** Returns and acknowledges the messages that arrive soon. An empty result says nothing about the queue. */
+    List<Content> poll(String queue) throws Exception;
+}

@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.content;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.model.Client.RejectedException;
+import io.quorummq.model.MqttClient;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
+import org.eclipse.paho.mqttv5.client.MqttClientException;
+import org.eclipse.paho.mqttv5.common.MqttException;
+import org.eclipse.paho.mqttv5.common.MqttMessage;
+import org.eclipse.paho.mqttv5.common.MqttSubscription;
+import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
+import org.eclipse.paho.mqttv5.common.packet.UserProperty;
+
+/** Uses MQTT 5 with QoS 1. */
+final class MqttLink implements Link {
+    private final MqttAsyncClient client;
+    private final BlockingQueue<MqttMessage> arrivals = new LinkedBlockingQueue<>();
+    private boolean isSubscribed;
+
+    MqttLink(String endpoint, Credential login) throws MqttException {
+        client = new MqttClient(endpoint, login).connect();
+    }
+
+    @Override
+    public void send(String queue, Specimen message) throws Exception {
+        var content = message.content();
+        var fields = new MqttProperties();
+        content.properties()
+                .forEach((name, value) -> fields.getUserProperties().add(new UserProperty(name, (String) value)));
+        fields.setContentType(content.text("content-type"));
+        if (content.text("correlation-id") != null) {
+            fields.setCorrelationData(content.text("correlation-id").getBytes(UTF_8));
+        }
+        try {
+            var token = client.publish(queue, new MqttMessage(((ByteBuffer) content.body()).array(), 1, false, fields));
+            token.waitForCompletion(PATIENCE.toMillis());
+            if (IntStream.of(token.getReasonCodes()).anyMatch(code -> code >= 0x80)) {
+                throw new RejectedException(Arrays.toString(token.getReasonCodes()));
+            }
+        } catch (MqttException e) {
+            throw e.getReasonCode() == MqttClientException.REASON_CODE_CLIENT_TIMEOUT
+                    ? e
+                    : new RejectedException(e.toString());
+        }
+    }
+
+    @Override
+    public List<Content> poll(String queue) throws Exception {
+        if (!isSubscribed) {
+            var options = new MqttProperties();
+            options.setSubscriptionIdentifiers(List.of(0));
+            client.subscribe(
+                    new MqttSubscription(queue, 1), null, null, (topic, message) -> arrivals.add(message), options);
+            isSubscribed = true;
+        }
+        var message = arrivals.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        if (message == null) {
+            assertThat(client.isConnected()).as("the subscriber is connected").isTrue();
+            return List.of();
+        }
+        var fields = message.getProperties();
+        var content = new Content()
+                .withBody(ByteBuffer.wrap(message.getPayload()))
+                .put("content-type", fields.getContentType());
+        fields.getUserProperties().forEach(property -> content.putProperty(property.getKey(), property.getValue()));
+        var correlation = fields.getCorrelationData();
+        return List.of(content.put("correlation-id", correlation == null ? null : new String(correlation, UTF_8)));
+    }
+
+    @Override
+    public void close() throws MqttException {
+        MqttClient.close(client);
+    }
+}

@@ -1,0 +1,331 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.content;
+
+import io.quorummq.content.Route.Step;
+import io.quorummq.model.Client.RejectedException;
+import io.quorummq.testing.TestSeed;
+import io.quorummq.upgrade.ReleaseFixtures;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends batches of generated messages, restarts the node, and receives every message over every protocol. */
+@SuppressWarnings("try") // See Link.
+final class SearchRound {
+    static final String PROPERTY = "quorummq.test.content.";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SearchRound.class);
+    private static final Duration SILENCE_MAX =
+            Duration.ofSeconds(Long.getLong(PROPERTY + "patience-seconds", Link.PATIENCE.toSeconds()));
+    private static final int JOURNAL_FILE_BYTES = 10 << 20;
+    private static final int CONNECTIONS_MAX = 4;
+
+    private final long seed;
+    private final int round;
+    private final @Nullable ReleaseFixtures release;
+    private final List<Wire> senders;
+    private final List<List<Specimen>> batches = new ArrayList<>();
+    private final Map<Route, Set<Integer>> confirmed = new LinkedHashMap<>();
+    private final Findings failures = new Findings();
+    private final Findings rejections = new Findings();
+
+    /**
+     * Generates a round. One batch is only stored, and each step has another, which may take further steps.
+     *
+     * @param release the release that stores the messages, or null for the current build
+     */
+    SearchRound(long seed, int round, int batchSize, @Nullable ReleaseFixtures release) {
+        this.seed = seed;
+        this.round = round;
+        this.release = release;
+        var isEarly = release != null && release.compareTo(ReleaseFixtures.V0_3_0) < 0;
+        senders = List.copyOf(EnumSet.range(
+                Wire.AMQP, release == ReleaseFixtures.V0_1_0 ? Wire.CORE : isEarly ? Wire.OPENWIRE : Wire.MQTT));
+        var possible = EnumSet.range(Step.PAGE, isEarly ? Step.DEAD_LETTER : Step.OUTBOX);
+        var choose = new Choices(new SplittableRandom(new SplittableRandom(seed).nextLong() + round));
+        addBatch(choose, Set.of(), batchSize);
+        for (var step : possible) {
+            var steps = EnumSet.copyOf(possible);
+            steps.removeIf(other -> other != step && !choose.oneIn(4));
+            addBatch(choose, steps, batchSize);
+        }
+    }
+
+    private void addBatch(Choices choose, Set<Step> steps, int size) {
+        for (var receiver : Wire.values()) {
+            confirmed.put(new Route(batches.size(), steps, receiver), new TreeSet<>());
+        }
+        batches.add(IntStream.range(0, size)
+                .mapToObj(number -> {
+                    var own = new Choices(choose.random().split());
+                    var sender = number == 0 || own.oneIn(2) ? Wire.AMQP : senders.get(own.below(senders.size()));
+                    var bytes = round > 0 && own.oneIn(600) ? JOURNAL_FILE_BYTES - 1000 + own.below(1500) : own.size();
+                    return Stream.generate(() -> new SpecimenGenerator(own, sender)
+                                    .message(number, bytes, steps.contains(Step.DELAY) ? 1 + own.below(3000) : 0))
+                            .filter(message -> !isDestroyedByRelease(message))
+                            .findFirst()
+                            .orElseThrow();
+                })
+                .toList());
+    }
+
+    /** Up to 0.4.0, a compressed OpenWire stream is stored corrupt, and any client can mark a plain body as compressed. */
+    private boolean isDestroyedByRelease(Specimen message) {
+        var isStream = message.sender() == Wire.OPENWIRE && message.isCompressed() && message.content().body() instanceof List;
+var isMarked = message.content().properties().keySet().stream().anyMatch(name -> name.startsWith("_AMQ"));
+return isStoredWithOldFaults() && (isStream || isMarked);
+    }
+
+    /** Up to 0.4.0, encoding an AMQP message again overwrites {@code to} and cuts a char to 16 bits. No upgrade can undo that. */
+private boolean isChangedByRelease(String part, @Nullable Object sent) {
+var isEncodedAgain = part.startsWith(Content.PROPERTY) || part.startsWith("message-annotations");
+return isStoredWithOldFaults() && (part.equals("to") || (isEncodedAgain && String.valueOf(sent).contains("char:0x")));
+}
+
+private boolean isStoredWithOldFaults() {
+return release != null && release.compareTo(ReleaseFixtures.V0_4_0) <= 0;
+}
+
+/** Returns the report of all failures, or an empty string. */
+    String run(Path directory) throws Exception {
+        var name = "content-" + (release == null ? round : release);
+        var logs = Path.of("target", "failed-clusters", name).toAbsolutePath();
+        try (var node = new SearchNode(directory.resolve(name), release)) {
+            attempt("the node fails", "node", () -> runOn(node));
+            if (!failures.isEmpty()) {
+                node.keepLogs(logs);
+            }
+        }
+        LOG.info(
+                "Round {} has {} confirmed sends. Rejected: {}",
+                round,
+                confirmed.values().stream().mapToInt(Set::size).sum(),
+                rejections.list(0));
+        return failures.isEmpty()
+                ? ""
+                : "Failures with -D%s=%d -D%sround=%d, as batch/message/receiver. The node's logs are in %s.%s%n"
+                        .formatted(TestSeed.PROPERTY, seed, PROPERTY, round, logs, failures.list(2));
+    }
+
+    private void runOn(SearchNode node) throws Exception {
+        var routes = List.copyOf(confirmed.keySet());
+        node.start(routes, senders);
+        inParallel(
+                "sending",
+                routes.stream().filter(route -> route.receiver() == Wire.AMQP),
+                route -> () -> send(node, route.batch()));
+        // Half of the dead letters are copies of received messages, and the others of messages that were loaded.
+        inParallel(
+                "dead-lettering",
+                routes.stream().filter(route -> route.has(Step.DEAD_LETTER)),
+                route -> () -> rejectHalf(node, route));
+        node.restart();
+        inParallel("receiving", routes.stream(), route -> () -> receive(node, route));
+        for (var sender : senders) {
+            var outcomes = routes.stream()
+                    .flatMap(route -> batches.get(route.batch()).stream()
+                            .filter(message -> message.sender() == sender)
+                            .map(message -> confirmed
+                                    .get(route)
+                                    .contains(message.content().number())))
+                    .toList();
+            if (Collections.frequency(outcomes, true) < outcomes.size() / 3) {
+                failures.add("most messages are rejected", sender.name(), rejections.list(1));
+            }
+        }
+    }
+
+    private void send(SearchNode node, int batch) throws Exception {
+        var routes = confirmed.keySet().stream()
+                .filter(route -> route.batch() == batch)
+                .toList();
+        var links = new HashMap<String, Link>();
+        try {
+            for (var message : batches.get(batch)) {
+                node.requireAlive();
+                var key = message.sender() + " " + message.isCompressed();
+                if (!links.containsKey(key)) {
+                    links.put(key, node.connect(message.sender(), message.isCompressed()));
+                }
+                var number = message.content().number();
+                try {
+                    for (var route : routes) {
+                        links.get(key).send(route.first(), message);
+                        confirmed.get(route).add(number);
+                    }
+                } catch (RejectedException e) {
+                    rejections.add(
+                            message.sender() + ": "
+                                    + Content.show(e.getMessage()).replaceAll("\\d+", "N"),
+                            batch + "/" + number,
+                            message.toString());
+                    close(links.remove(key));
+                } catch (Exception e) {
+                    fail("neither confirmed nor rejected", routes.get(0), number, e.toString());
+                    close(links.remove(key));
+                }
+            }
+        } finally {
+            links.values().forEach(SearchRound::close);
+        }
+    }
+
+    private static void close(Link producer) {
+        try {
+            producer.close();
+        } catch (Exception e) {
+            LOG.debug("The node has already closed the connection", e);
+        }
+    }
+
+    private void rejectHalf(SearchNode node, Route route) throws Exception {
+        try (var link = (AmqpLink) node.connect(Wire.AMQP, false)) {
+            var left = confirmed.get(route).size() / 2;
+            for (var end = Instant.now().plus(SILENCE_MAX);
+                    left > 0 && Instant.now().isBefore(end); ) {
+                left -= link.reject(route.rejecting()) ? 1 : 0;
+            }
+        }
+    }
+
+    private void receive(SearchNode node, Route route) throws Exception {
+        // This also waits for the shards to serve.
+        node.count(route.first());
+        node.count(route.last());
+        var missing = new TreeSet<>(confirmed.get(route));
+        for (var connection = 1; ; connection++) {
+            var mayRepeat = connection > 1;
+            try {
+                drain(
+                        node,
+                        route,
+                        missing,
+                        delivery -> attempt(
+                                "the comparison fails",
+                                route + " " + delivery.number(),
+                                () -> check(route, delivery, missing, mayRepeat)));
+                break;
+            } catch (Exception | AssertionError e) {
+                // A node closes a connection if its other shard stalls. A message that closes it does so each time.
+                if (!route.has(Step.OUTBOX) || connection == CONNECTIONS_MAX) {
+                    throw e;
+                }
+                LOG.warn("The consumer of {} has failed and connects again", route, e);
+            }
+        }
+        var dead = node.count(route.unconvertible());
+        var state = "queues: %d to reject, %d to receive, %d unconvertible"
+                .formatted(node.count(route.rejecting()), node.count(route.last()), dead);
+        for (var number : missing) {
+            if (dead < missing.size()) {
+                fail("not delivered", route, number, state);
+            } else if (route.receiver() == Wire.AMQP
+                    || !batches.get(route.batch()).get(number).isNearLimit()) {
+                fail("not converted", route, number, state);
+            }
+        }
+        if (dead > missing.size() || (missing.isEmpty() && node.count(route.last()) > 0)) {
+            failures.add("messages are left over", route.toString(), state);
+        }
+    }
+
+    /** Receives until every confirmed message is accounted for and the queue is empty, or nothing happens for minutes. */
+    private static void drain(SearchNode node, Route route, Set<Integer> missing, Consumer<Content> check)
+            throws Exception {
+        try (var link = node.connect(route.receiver(), false);
+                var rejecter = route.has(Step.DEAD_LETTER) ? (AmqpLink) node.connect(Wire.AMQP, false) : null) {
+            for (var progress = Instant.now(); Instant.now().isBefore(progress.plus(SILENCE_MAX)); ) {
+                var deliveries = link.poll(route.last());
+                deliveries.forEach(check);
+                if (!deliveries.isEmpty()) {
+                    progress = Instant.now();
+                } else if (node.count(route.unconvertible()) >= missing.size() && node.count(route.last()) == 0) {
+                    break;
+                }
+                while (deliveries.isEmpty() && rejecter != null && rejecter.reject(route.rejecting())) {
+                    progress = Instant.now();
+                }
+            }
+        }
+    }
+
+    private void check(Route route, Content delivery, Set<Integer> missing, boolean mayRepeat) {
+        var number = delivery.number();
+        if (!missing.remove(number) && !(mayRepeat && confirmed.get(route).contains(number))) {
+            fail(
+                    confirmed.get(route).contains(number) ? "delivered twice" : "delivered although rejected",
+                    route,
+                    number,
+                    delivery.toString());
+            return;
+        }
+        var message = batches.get(route.batch()).get(number);
+        for (var name : new Oracle(message, route).differences(delivery)) {
+            var sent = message.content().parts().get(name);
+            var got = delivery.parts().get(name);
+if (isChangedByRelease(name, sent)) {
+continue;
+}
+            fail(
+                    "%s (%s) differs".formatted(name.split(" ", 2)[0], Content.typeOf(sent)),
+                    route,
+                    number,
+                    "%s%n      sent %s%n      got  %s (%s)"
+                            .formatted(Content.show(name), Content.show(sent), Content.show(got), Content.typeOf(got)));
+        }
+    }
+
+    private void fail(String kind, Route route, int number, String detail) {
+        var message = batches.get(route.batch()).get(number);
+        failures.add(
+                "from " + message.sender() + ": " + kind,
+                route.batch() + "/" + number + "/" + route.receiver(),
+                route.steps() + " " + detail + "\n      message " + message);
+    }
+
+    private void inParallel(String phase, Stream<Route> routes, Function<Route, Work> work)
+            throws InterruptedException {
+        LOG.info("Round {} is {}", round, phase);
+        // The stack has room for the comparison of bodies with 1,000 levels.
+        var threads = routes.map(route -> new Thread(
+                        null,
+                        () -> attempt(phase + " fails", route.toString(), work.apply(route)),
+                        route.last(),
+                        16 << 20))
+                .toList();
+        threads.forEach(Thread::start);
+        for (var thread : threads) {
+            thread.join();
+        }
+    }
+
+    private void attempt(String kind, String place, Work work) {
+        try {
+            work.run();
+        } catch (Exception | Error e) {
+            LOG.error("{}: {}", place, kind, e);
+            failures.add(kind, place, e.toString());
+        }
+    }
+
+    private interface Work {
+        void run() throws Exception;
+    }
+}

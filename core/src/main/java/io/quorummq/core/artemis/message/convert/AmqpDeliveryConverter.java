@@ -3,22 +3,65 @@ package io.quorummq.core.artemis.message.convert;
 
 import static org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport.CORE_MESSAGE_TUNNELING_SUPPORT;
 
+import io.netty.util.ByteProcessor;
+import io.quorummq.core.artemis.message.MessageEncoding;
+import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.apache.activemq.artemis.protocol.amqp.converter.CoreAmqpConverter;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
+import org.apache.activemq.artemis.reader.StreamMessageUtil;
+import org.apache.activemq.artemis.utils.DataConstants;
+import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
+import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
+import org.apache.qpid.proton.amqp.messaging.Footer;
+import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
+import org.jspecify.annotations.Nullable;
 
 /** Converts a stored message for an AMQP consumer. */
 final class AmqpDeliveryConverter implements DeliveryConverter {
+    private static final int CONTENT_TYPE_BYTES_MAX = 1024;
+
+    /** More than the annotations and properties of any accepted message. */
+    private static final int HEAD_BYTES_MAX = 2 << 20;
+
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
+        if (stored instanceof AMQPLargeMessage large && hasOnlyHead(large)) {
+            // Artemis' writer fails on such a message if the broker has changed it, and removes the consumer.
+            return AMQPStandardMessage.createMessage(
+                    large.getMessageID(),
+                    large.getMessageFormat(),
+                    large.getReplyTo(),
+                    AMQPMessageBrokerAccessor.getCurrentHeader(large),
+                    AMQPMessageBrokerAccessor.getCurrentProperties(large),
+                    null,
+                    entries(
+                            AMQPMessageBrokerAccessor.getDecodedMessageAnnotations(large),
+                            MessageAnnotations::getValue),
+                    entries(
+                            AMQPMessageBrokerAccessor.getDecodedApplicationProperties(large),
+                            ApplicationProperties::getValue),
+                    null,
+                    null);
+        }
         if (stored instanceof AMQPMessage amqp) {
             // Deliver a copy, because a paged message may be reloaded without the correction before it is written.
             return DeliveryModes.amqp(
@@ -40,18 +83,87 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         if (content.getType() == Message.OBJECT_TYPE) {
             CoreEncodingValidator.checkBody(Message.OBJECT_TYPE, content.getDataBuffer());
         }
-        return convert(stored, content);
+        return convert(
+                stored, hasUntypedBytes(content) ? CoreMessageCopier.of(content).setType(Message.BYTES_TYPE) : content);
+    }
+
+    /** Reads the file to be sure, because Artemis also finds no body if a frame ended just before it. */
+    private static boolean hasOnlyHead(AMQPLargeMessage message) {
+        return AMQPMessageBrokerAccessor.getRemainingBodyPosition(message) < 0
+                && message.getWholeMessageSize() <= HEAD_BYTES_MAX
+                && BodySections.read(message, encoded -> {
+                    AmqpEncodingValidator.skipHead(encoded);
+                    return !encoded.hasRemaining();
+                });
+    }
+
+    private static <S, K> @Nullable Map<K, Object> entries(@Nullable S section, Function<S, Map<K, Object>> value) {
+        return section == null ? null : value.apply(section);
+    }
+
+    /** Artemis takes every body without a type for a string, and replaces any other with an error text. */
+    private static boolean hasUntypedBytes(ICoreMessage message) {
+        if (message.getType() != Message.DEFAULT_TYPE) {
+            return false;
+        }
+        var body = message.getDataBuffer();
+        if (body.readableBytes() <= Integer.BYTES) {
+            // A null string and a body that was never written to consist of zeros.
+            return body.byteBuf().forEachByte(ByteProcessor.FIND_NON_NUL) >= 0;
+        }
+        return body.readByte() != DataConstants.NOT_NULL || body.readInt() != body.readableBytes();
+    }
+
+    /** Artemis would encode the bytes in a stream as an array of numbers instead of a binary. */
+    @SuppressWarnings("unchecked") // The map of a footer has no type arguments.
+    private static AMQPMessage ofStream(ICoreMessage stream) throws Exception {
+        var items = new ArrayList<Object>();
+        for (var body = stream.getDataBuffer(); body.readable(); ) {
+            var item = StreamMessageUtil.streamReadObject(body);
+            items.add(item instanceof byte[] bytes ? new Binary(bytes) : item);
+        }
+        var empty = CoreMessageCopier.withoutBody(stream);
+        empty.getBodyBuffer().writeBytes(new byte[0]);
+        var head = CoreAmqpConverter.fromCore(empty, null);
+        return AMQPStandardMessage.createMessage(
+                head.getMessageID(),
+                0,
+                head.getReplyTo(),
+                head.getHeader(),
+                head.getProperties(),
+                entries(head.getDeliveryAnnotations(), DeliveryAnnotations::getValue),
+                head.getMessageAnnotations().getValue(),
+                entries(head.getApplicationProperties(), ApplicationProperties::getValue),
+                entries(head.getFooter(), Footer::getValue),
+                head.getBody() instanceof AmqpSequence ? new AmqpSequence(items) : new AmqpValue(items));
     }
 
     private static AMQPMessage convert(Message stored, ICoreMessage content) throws Exception {
-        var converted = CoreAmqpConverter.fromCore(SurrogateSanitizer.of(content), null);
+        var sanitized = SurrogateSanitizer.of(content);
+        var converted = content.getType() == Message.STREAM_TYPE
+                ? ofStream(sanitized)
+                : CoreAmqpConverter.fromCore(sanitized, null);
         if (converted.getReplyTo() != null) {
             // Artemis leaves the core prefix, such as queue://, in the decoded field, which is encoded again below.
             converted.setReplyTo(SimpleString.of(
                     AMQPMessageSupport.toAddress(converted.getReplyTo().toString())));
         }
+        addContentType(converted, stored);
         annotate(converted, stored);
         return DeliveryModes.amqp(stored, converted);
+    }
+
+    /** Artemis passes the content type of a STOMP message on only as a property. */
+    private static void addContentType(AMQPMessage converted, Message stored) {
+        var fields = AMQPMessageBrokerAccessor.getCurrentProperties(converted);
+        if (fields != null
+                && fields.getContentType() == null
+                && stored.getObjectProperty(Message.HDR_CONTENT_TYPE) instanceof SimpleString type
+                && type.length() <= CONTENT_TYPE_BYTES_MAX
+                && StandardCharsets.US_ASCII.newEncoder().canEncode(type.toString())) {
+            fields.setContentType(Symbol.valueOf(type.toString()));
+            MessageEncoding.update(converted);
+        }
     }
 
     /** Copies the broker's dead-letter properties to AMQP message annotations. */

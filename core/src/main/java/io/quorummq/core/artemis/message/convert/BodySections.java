@@ -5,17 +5,20 @@ import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.util.NettyReadable;
 import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
+import org.apache.qpid.proton.amqp.Binary;
 import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.apache.qpid.proton.amqp.messaging.Data;
 import org.apache.qpid.proton.amqp.messaging.Footer;
 import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.ReadableBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes all body sections of an AMQP message. Artemis itself reads only the first. */
 public final class BodySections {
@@ -30,7 +33,7 @@ public final class BodySections {
         return read(message, encoded -> afterHead(encoded, false));
     }
 
-    /** Returns the body sections, followed by the footer if there is one. */
+    /** Returns the body sections, followed by the footer if there is one. A value that no core message can hold stays encoded. */
     static List<Section> withFooter(AMQPMessage message) {
         return read(message, encoded -> afterHead(encoded, true));
     }
@@ -63,7 +66,15 @@ public final class BodySections {
         decoder.setBuffer(encoded);
         try {
             while (encoded.hasRemaining()) {
+                var start = encoded.position();
                 var section = decoder.readObject();
+                if (withFooter && section instanceof AmqpValue value && !hasCoreType(value.getValue())) {
+                    // Artemis would encode the section itself, and read the result from the wrong part of a shared
+                    // buffer.
+                    var bytes = new byte[encoded.position() - start];
+                    encoded.position(start).get(bytes);
+                    section = new AmqpValue(new Binary(bytes));
+                }
                 if (section instanceof AmqpValue value && !withFooter && found.isEmpty()) {
                     return List.of(value);
                 }
@@ -78,5 +89,13 @@ public final class BodySections {
             decoder.setBuffer(null);
         }
         return found;
+    }
+
+    private static boolean hasCoreType(@Nullable Object body) {
+        return body == null
+                || body instanceof String
+                || body instanceof Binary
+                || body instanceof List
+                || body instanceof Map;
     }
 }

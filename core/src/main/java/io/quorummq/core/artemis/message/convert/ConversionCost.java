@@ -63,7 +63,7 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
                 : LargeCoreBody.of(message.toCore(), format)
                         .map(body -> body.hasText() ? bytes / Character.BYTES : bytes);
         // Decoding takes the most where text doubles or values become JSON.
-        var weight = message instanceof AMQPMessage || format == WireFormat.STOMP ? 3 : 2;
+        var weight = message instanceof AMQPMessage || format == WireFormat.STOMP || format == WireFormat.MQTT ? 3 : 2;
         return counted.map(size -> new ConversionCost(COPIES_IN_PIECES * bytes, size))
                 .orElseGet(() -> new ConversionCost(COPIES_WHEN_DECODED * bytes + valueBytes(bytes), weight * bytes));
     }

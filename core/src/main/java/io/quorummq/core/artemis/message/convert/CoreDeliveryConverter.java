@@ -114,6 +114,7 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         }
         // With this property, Artemis would decompress the body to whatever size another property declares.
         converted.removeProperty(Message.HDR_LARGE_COMPRESSED);
+        converted.removeProperty(Message.HDR_LARGE_BODY_SIZE);
         // STOMP and OpenWire consumers would otherwise see this property.
         converted.removeProperty(InternalProperties.ENQUEUED);
         if (head != null && head.getMessageId() != null) {

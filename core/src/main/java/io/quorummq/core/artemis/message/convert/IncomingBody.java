@@ -42,11 +42,20 @@ public final class IncomingBody {
 
     /** Passes a message of any protocol to the router, with its body if that was kept from Artemis. */
     public static RoutingStatus route(ServerSessionImpl session, Message head, Router router) throws Exception {
-        var content = contentOf(head, session.getRemotingConnection().getProtocolName());
+        var protocol = session.getRemotingConnection().getProtocolName();
+        if (OpenWire.PROTOCOL.equals(protocol) || "STOMP".equals(protocol)) {
+            // These describe the encoding of a core client. A client that copies them from a delivery sends a plain
+            // body.
+            head.removeProperty(Message.HDR_LARGE_COMPRESSED);
+            if (!head.isLargeMessage()) {
+                head.removeProperty(Message.HDR_LARGE_BODY_SIZE);
+            }
+        }
+        var content = contentOf(head, protocol);
         if (content == null) {
             return router.route(head);
         }
-        head.removeProperty(Message.HDR_LARGE_COMPRESSED);
+
         var storage = session.getStorageManager();
         var large = storage.createCoreLargeMessage(storage.generateID(), head);
         try {

@@ -102,7 +102,7 @@ public final class JsonValueRenderer {
         } else if (WHOLE.matcher(number.toString()).matches()) {
             json.writeNumber(number.toString());
         } else {
-            json.writeString(number.toString());
+            json.writeNumber(Double.NaN); // A decimal that is not finite
         }
     }
 

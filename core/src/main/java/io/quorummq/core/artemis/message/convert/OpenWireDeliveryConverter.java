@@ -2,11 +2,13 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.quorummq.core.artemis.message.OpenWire;
+import java.lang.reflect.InvocationTargetException;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.reader.MessageUtil;
 
 /**
  * Adapts a message for ActiveMQ Classic consumers. For other consumers it returns the result of the wrapped converter
@@ -24,7 +26,9 @@ record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids
         }
         ids.rememberOpenWireId(shown);
         for (var name : shown.getPropertyNames()) {
-            if (name.startsWith(INTERNAL)) {
+            if (name.startsWith(INTERNAL)
+                    || (name.equals(MessageUtil.REPLYTO_HEADER_NAME)
+                            && !isDestination(shown.getObjectProperty(name)))) {
                 shown = mutableCopy(stored, shown);
                 shown.removeProperty(name);
             }
@@ -44,6 +48,18 @@ record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids
         var named = mutableCopy(stored, shown);
         named.setAddress(queue);
         return named;
+    }
+
+    /** Artemis neither delivers nor releases a message whose reply address the Classic library rejects, such as an empty one. */
+    private static boolean isDestination(Object name) throws ReflectiveOperationException {
+        try {
+            Class.forName("org.apache.activemq.command.ActiveMQDestination")
+                    .getMethod("createDestination", String.class, byte.class)
+                    .invoke(null, String.valueOf(name), (byte) 1);
+            return true;
+        } catch (InvocationTargetException invalid) {
+            return false;
+        }
     }
 
     private static Message mutableCopy(Message stored, Message shown) {

@@ -73,20 +73,24 @@ final class SurrogateSanitizer {
                 return false;
             }
         }
-        if (message.getType() != Message.TEXT_TYPE) {
+        if (!isOneText(message)) {
             return true;
         }
         var body = message.getDataBuffer();
         return !body.readable() || !hasUnpairedSurrogate(body.readNullableSimpleString());
     }
 
+    /** The AMQP converter also reads a body without a type as text. */
+    private static boolean isOneText(ICoreMessage message) {
+        return message.getType() == Message.TEXT_TYPE || message.getType() == Message.DEFAULT_TYPE;
+    }
+
     private static ICoreMessage repaired(ICoreMessage message) throws ConversionException {
         var copy = new CoreMessage(message.getMessageID(), INITIAL_BYTES);
         copy.moveHeadersAndProperties(message);
         var isRepaired = repair(copy);
-        var isText = message.getType() == Message.TEXT_TYPE
-                || message.getType() == Message.MAP_TYPE
-                || message.getType() == Message.STREAM_TYPE;
+        var isText =
+                isOneText(message) || message.getType() == Message.MAP_TYPE || message.getType() == Message.STREAM_TYPE;
         if (!isRepaired && !isText) {
             return message;
         }
@@ -114,7 +118,7 @@ final class SurrogateSanitizer {
     private static boolean copyBody(ActiveMQBuffer body, CoreMessage copy) throws ConversionException {
         var target = copy.getBodyBuffer();
         switch (copy.getType()) {
-            case Message.TEXT_TYPE -> {
+            case Message.TEXT_TYPE, Message.DEFAULT_TYPE -> {
                 var text = body.readable() ? body.readNullableSimpleString() : null;
                 TextMessageUtil.writeBodyText(target, text == null ? null : SimpleString.of(of(text.toString())));
                 return hasUnpairedSurrogate(text);

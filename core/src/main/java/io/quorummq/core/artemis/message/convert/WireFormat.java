@@ -39,9 +39,7 @@ enum WireFormat {
         if (type == Message.TEXT_TYPE && this == CORE) {
             return content.withSizePrefix(DataConstants.NOT_NULL);
         }
-        var isSized = this == OPENWIRE
-                ? type == Message.TEXT_TYPE
-                : type == Message.OBJECT_TYPE && (this == CORE || this == MQTT);
+        var isSized = this == OPENWIRE ? type == Message.TEXT_TYPE : type == Message.OBJECT_TYPE && this == CORE;
         return isSized ? content.withSizePrefix() : content;
     }
 }

@@ -19,7 +19,7 @@ final class OpenWireEncodingValidator {
 
     private static final int MAP_MESSAGE = 25;
     private static final int BYTES_MESSAGE = 24;
-    private static final int STREAM_MESSAGE = 27;
+    static final int STREAM_MESSAGE = 27;
     private static final int TEXT_MESSAGE = 28;
 
     /**

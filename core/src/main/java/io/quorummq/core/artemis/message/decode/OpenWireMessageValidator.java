@@ -85,7 +85,9 @@ final class OpenWireMessageValidator {
         } else {
             OpenWireEncodingValidator.checkBody(kind, new ByteArrayInputStream(array, from, size));
         }
-        if (fullSize > OpenWire.INLINE_BODY_BYTES_MAX) {
+        // Artemis reads only the start of a byte array in a compressed stream, and takes the rest for further values.
+        var isMisread = kind == OpenWireEncodingValidator.STREAM_MESSAGE && (boolean) isCompressed.invoke(message);
+        if (isMisread || fullSize > OpenWire.INLINE_BODY_BYTES_MAX) {
             detachBody(message, size == array.length ? array : Arrays.copyOfRange(array, from, from + size));
         }
     }

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.content;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.content.Content.Serialized;
+import io.quorummq.content.Content.Untyped;
+import io.quorummq.queues.TestNode;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Keeps one example of each fault that {@link MessageContentIT} has found, whatever its generator chooses in future. */
+@Tag("slow")
+@SuppressWarnings("try") // See Link.
+final class ContentExamplesTest {
+    private static final String TEXT = "005377a10178";
+    private static final String DELAYED =
+            "005372c11902a314" + HexFormat.of().formatHex("x-opt-delivery-delay".getBytes(UTF_8)) + "5501";
+
+    private static Map<String, Specimen> examples() {
+        var noise = ByteBuffer.allocate(3000);
+        new SplittableRandom(1).nextBytes(noise.array());
+        var examples = new LinkedHashMap<String, Specimen>();
+        examples.put("large-with-priority-255", amqp("005370c004024150ff" + "005375b000020000" + "78".repeat(0x20000)));
+        examples.put("priority-100", of(Wire.STOMP, new Content().withBody("x").put("priority", 100)));
+        examples.put("number-as-body", amqp("005377542a"));
+        examples.put("decimal-nan-in-list", amqp("005377c00601747c000000"));
+        examples.put("empty-reply-to", amqp("005373c0070540404040a100" + TEXT));
+        examples.put("described-array-in-footer", amqp(TEXT + "005378c10d02a30178e00702005301540708"));
+        examples.put("bytes-in-compressed-stream", of(Wire.OPENWIRE, new Content().withBody(List.of(noise, 1))));
+        examples.put("object", of(Wire.CORE, new Content().withBody(new Serialized("x"))));
+        examples.put("bytes-without-type", of(Wire.CORE, new Content().withBody(new Untyped(noise))));
+        examples.put("content-type", of(Wire.STOMP, new Content().withBody("x").put("content-type", "text/csv")));
+        examples.put(
+                "large-without-body",
+                amqp(DELAYED + "005374d10002000d00000002a102765fb100020000" + "78".repeat(0x20000)));
+        examples.put("surrogate-without-type", of(Wire.CORE, new Content().withBody(new Untyped("cut \ud83d here"))));
+        examples.put(
+                "marked-as-compressed",
+                of(Wire.STOMP, new Content().withBody("x").put(Content.PROPERTY + "_AMQ_LARGE_COMPRESSED", true)));
+        return examples;
+    }
+
+    @Test
+    void examplesArriveOverEveryProtocolAfterARestart(@TempDir Path directory) throws Exception {
+        var examples = examples();
+        var differences = new ArrayList<String>();
+        try (var node = new TestNode(directory, xml -> xml.replace("CORE,AMQP;", "CORE,AMQP,OPENWIRE,STOMP,MQTT;"))) {
+            for (var example : examples.entrySet()) {
+                try (var link = connect(node, example.getValue().sender())) {
+                    for (var receiver : Wire.values()) {
+                        link.send(example.getKey() + "-" + receiver, example.getValue());
+                    }
+                }
+            }
+
+            node.restartAfter(Duration.ZERO);
+
+            for (var example : examples.entrySet()) {
+                for (var receiver : Wire.values()) {
+                    var queue = example.getKey() + "-" + receiver;
+                    try (var link = connect(node, receiver)) {
+                        var deliveries = await(queue)
+                                .pollInSameThread()
+                                .pollDelay(Duration.ZERO)
+                                .atMost(Duration.ofMinutes(1))
+                                .until(() -> link.poll(queue), any -> !any.isEmpty());
+                        new Oracle(example.getValue(), new Route(0, Set.of(), receiver))
+                                .differences(deliveries.get(0))
+                                .forEach(part -> differences.add(queue + ": " + part + " of " + deliveries));
+                    }
+                }
+            }
+        }
+        assertThat(differences).isEmpty();
+    }
+
+    private static Link connect(TestNode node, Wire wire) throws Exception {
+        return wire.connect(port -> new InetSocketAddress("127.0.0.1", node.port(port)), TestNode.CREDENTIAL, true);
+    }
+
+    private static Specimen amqp(String hex) {
+        var encoded = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+        return new Specimen(Wire.AMQP, AmqpDecoder.message(encoded), encoded, false, false, 0);
+    }
+
+    private static Specimen of(Wire sender, Content content) {
+        content.parts().putIfAbsent("priority", 4);
+        return new Specimen(sender, content, ByteBuffer.allocate(0), true, false, 0);
+    }
+}

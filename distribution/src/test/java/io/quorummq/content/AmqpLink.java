@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.content;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.credential.Credential;
@@ -32,6 +33,7 @@ final class AmqpLink implements Link {
     private final Connection connection;
     private final Map<String, Sender> senders = new HashMap<>();
     private @Nullable Receiver receiver;
+private Duration confirmationMax = PATIENCE;
 
     AmqpLink(InetSocketAddress endpoint, Credential login) throws ClientException {
         var millis = PATIENCE.toMillis();
@@ -44,7 +46,11 @@ final class AmqpLink implements Link {
         connection = client.connect(endpoint.getHostString(), endpoint.getPort(), options);
     }
 
-    @Override
+    void awaitConfirmationsFor(Duration time) {
+confirmationMax = time;
+}
+
+@Override
     public void send(String queue, Specimen message) throws Exception {
         if (!senders.containsKey(queue)) {
             senders.put(queue, connection.openSender(queue).openFuture().get());
@@ -62,7 +68,7 @@ final class AmqpLink implements Link {
         try {
             var state = senders.get(queue)
                     .send(raw)
-                    .awaitSettlement(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .awaitSettlement(confirmationMax.toSeconds(), TimeUnit.SECONDS)
                     .remoteState();
             if (!state.isAccepted()) {
                 throw new RejectedException("the outcome is " + state.getType());

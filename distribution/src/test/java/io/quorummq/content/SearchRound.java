@@ -37,6 +37,9 @@ final class SearchRound {
     private static final int JOURNAL_FILE_BYTES = 10 << 20;
     private static final int CONNECTIONS_MAX = 4;
 
+/** The wait for something whose absence is no failure. */
+private static final Duration BRIEFLY = Duration.ofSeconds(5);
+
     private final long seed;
     private final int round;
     private final @Nullable ReleaseFixtures release;
@@ -90,7 +93,9 @@ final class SearchRound {
     private boolean isDestroyedByRelease(Specimen message) {
         var isStream = message.sender() == Wire.OPENWIRE && message.isCompressed() && message.content().body() instanceof List;
 var isMarked = message.content().properties().keySet().stream().anyMatch(name -> name.startsWith("_AMQ"));
-return isStoredWithOldFaults() && (isStream || isMarked);
+// Before 0.4.0, not every copy of a message without the durable flag is stored.
+var isVolatile = release != ReleaseFixtures.V0_4_0 && !message.isDurable();
+return isStoredWithOldFaults() && (isStream || isMarked || isVolatile);
     }
 
     /** Up to 0.4.0, encoding an AMQP message again overwrites {@code to} and cuts a char to 16 bits. No upgrade can undo that. */
@@ -164,7 +169,11 @@ return release != null && release.compareTo(ReleaseFixtures.V0_4_0) <= 0;
                 if (!links.containsKey(key)) {
                     links.put(key, node.connect(message.sender(), message.isCompressed()));
                 }
-                var number = message.content().number();
+                if (release != null && links.get(key) instanceof AmqpLink link) {
+// Early releases never respond to some messages, which then may or may not arrive.
+link.awaitConfirmationsFor(BRIEFLY);
+}
+var number = message.content().number();
                 try {
                     for (var route : routes) {
                         links.get(key).send(route.first(), message);
@@ -178,7 +187,7 @@ return release != null && release.compareTo(ReleaseFixtures.V0_4_0) <= 0;
                             message.toString());
                     close(links.remove(key));
                 } catch (Exception e) {
-                    fail("neither confirmed nor rejected", routes.get(0), number, e.toString());
+                    (release == null ? failures : rejections).add(message.sender() + ": neither confirmed nor rejected", batch + "/" + number, e + " " + message);
                     close(links.remove(key));
                 }
             }
@@ -198,8 +207,7 @@ return release != null && release.compareTo(ReleaseFixtures.V0_4_0) <= 0;
     private void rejectHalf(SearchNode node, Route route) throws Exception {
         try (var link = (AmqpLink) node.connect(Wire.AMQP, false)) {
             var left = confirmed.get(route).size() / 2;
-            for (var end = Instant.now().plus(SILENCE_MAX);
-                    left > 0 && Instant.now().isBefore(end); ) {
+            for (var end = Instant.now().plus(BRIEFLY); left > 0 && Instant.now().isBefore(end); ) {
                 left -= link.reject(route.rejecting()) ? 1 : 0;
             }
         }
@@ -268,6 +276,9 @@ return release != null && release.compareTo(ReleaseFixtures.V0_4_0) <= 0;
 
     private void check(Route route, Content delivery, Set<Integer> missing, boolean mayRepeat) {
         var number = delivery.number();
+if (release != null && !confirmed.get(route).contains(number)) {
+return;
+}
         if (!missing.remove(number) && !(mayRepeat && confirmed.get(route).contains(number))) {
             fail(
                     confirmed.get(route).contains(number) ? "delivered twice" : "delivered although rejected",

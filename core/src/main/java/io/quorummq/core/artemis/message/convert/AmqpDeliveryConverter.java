@@ -91,10 +91,7 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
     private static boolean hasOnlyHead(AMQPLargeMessage message) {
         return AMQPMessageBrokerAccessor.getRemainingBodyPosition(message) < 0
                 && message.getWholeMessageSize() <= HEAD_BYTES_MAX
-                && BodySections.read(message, encoded -> {
-                    AmqpEncodingValidator.skipHead(encoded);
-                    return !encoded.hasRemaining();
-                });
+                && BodySections.withFooter(message).isEmpty();
     }
 
     private static <S, K> @Nullable Map<K, Object> entries(@Nullable S section, Function<S, Map<K, Object>> value) {

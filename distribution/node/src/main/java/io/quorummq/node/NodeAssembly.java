@@ -247,7 +247,7 @@ final class NodeAssembly {
                         node.home().data(),
                         shards,
                         layout,
-                        level,
+                        levels,
                         management.propagation(),
                         peers,
                         node.scheduler()),

@@ -7,6 +7,7 @@ import io.quorummq.control.layout.MetadataPropagation;
 import io.quorummq.control.layout.ReplicaMove;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardRecovery;
+import io.quorummq.control.metadata.FeatureLevelMonitor;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.RecoverRequest;
 import io.quorummq.control.protocol.Call;
@@ -71,7 +72,7 @@ public final class ShardRecoveryHandler implements NodeService {
     private final Path data;
     private final Shards shards;
     private final ReplicatedLayout layout;
-    private final FeatureLevel level;
+    private final FeatureLevelMonitor levels;
     private final MetadataPropagation propagation;
     private final PeerClient peers;
     private final FutureExecutor disk;
@@ -98,7 +99,7 @@ public final class ShardRecoveryHandler implements NodeService {
             Path data,
             Shards shards,
             ReplicatedLayout layout,
-            FeatureLevel level,
+            FeatureLevelMonitor levels,
             MetadataPropagation propagation,
             PeerClient peers,
             Scheduler scheduler) {
@@ -106,7 +107,7 @@ public final class ShardRecoveryHandler implements NodeService {
         this.data = data;
         this.shards = shards;
         this.layout = layout;
-        this.level = level;
+        this.levels = levels;
         this.propagation = propagation;
         this.peers = peers;
         disk = new FutureExecutor(scheduler.newPool("shard-recovery", 2, WAITING_MAX));
@@ -166,12 +167,19 @@ public final class ShardRecoveryHandler implements NodeService {
                     + (now.shardCount() == 1 ? "no shard of this cluster" : "1 to " + (now.shardCount() - 1))
                     + ". If shard 0 has lost its majority, use 'quorummq backup --offline'");
         }
-        if (!level.allows(FeatureLevel.DISASTER_RECOVERY)) {
-            throw new PeerRejectedException("recovering a shard needs feature level " + FeatureLevel.DISASTER_RECOVERY
-                    + ": upgrade the running nodes, and remove the lost ones with 'quorummq cluster remove'");
-        }
-        var listed = now.dataShard(number);
         var local = shards.metadata().requireMember(request.node());
+        return levels.isSupported(FeatureLevel.DISASTER_RECOVERY).thenCompose(isSupported -> {
+            if (!isSupported) {
+                throw rejection("recovering a shard needs feature level " + FeatureLevel.DISASTER_RECOVERY
+                        + ": upgrade the running nodes, and remove the lost ones with 'quorummq cluster remove'");
+            }
+            return recover(request, now.dataShard(number), local, files);
+        });
+    }
+
+    private CompletableFuture<RecoveryPlan> recover(
+            RecoverRequest request, Layout.DataShard listed, Member local, LeaderFiles files) {
+        var number = request.shard();
         var nodes = shards.metadata().members();
         var call = Call.of(REPLICA, new ReplicaRequest(number, request.directory() == null && !request.isEmpty()));
         var responses = nodes.stream()
@@ -196,7 +204,8 @@ public final class ShardRecoveryHandler implements NodeService {
                         lost);
                 return request.isDryRun()
                         ? CompletableFuture.completedFuture(plan)
-                        : record(request, listed, chosen.getKey(), plan, files);
+                        : levels.raiseForRecovery(FeatureLevel.DISASTER_RECOVERY)
+                                .thenCompose(raised -> record(request, listed, chosen.getKey(), plan, files));
             });
         });
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Futures;
@@ -116,8 +117,16 @@ final class ProxyFeed {
             ref.source().onHandedOver(ref.id().delivery());
             ref.setInDelivery(true);
             delivered.add(ref);
-            if (!target.deliver(ref) && target.removeReferenceByID(ref.getMessageID()) != null) {
+            var failure = target.deliver(ref);
+            if (failure.isPresent() && target.removeReferenceByID(ref.getMessageID()) != null) {
                 target.metricsAcknowledge(ref, null);
+                if (StoredBody.isReadFailure(failure.get())) {
+                    // Only this shard's copy is unreadable, so the owner must not dead-letter the message.
+                    ref.decrementDeliveryCount();
+                    release(List.of(ref.withOutcome(Frame.Outcome.RETURN)));
+                    client.disconnect("a message of queue " + queue.getName() + " could not be read from the disk");
+                    break;
+                }
                 send(List.of(ref.withOutcome(Frame.Outcome.UNCONVERTIBLE)));
             }
         }

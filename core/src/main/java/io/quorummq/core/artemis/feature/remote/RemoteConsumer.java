@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -29,7 +30,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
     /** Whether a core client has taken back its credit, as it does after each {@code receive} without prefetch. */
     private volatile boolean isCreditRevoked;
 
-    private volatile boolean hasUnconvertible;
+    private volatile @Nullable Throwable conversionFailure;
     private volatile MqttShards.@Nullable Origin origin;
 
     /**
@@ -91,7 +92,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
                     getQueueName(),
                     ref.getMessageID(),
                     reason.toString());
-            hasUnconvertible = true;
+            conversionFailure = reason;
         }
     }
 
@@ -104,12 +105,12 @@ public final class RemoteConsumer extends ServerConsumerImpl {
         }
     }
 
-    /** Delivers a message that {@link #handle} has accepted, and returns false if it could not be converted. */
-    boolean deliver(ProxyReference ref) throws Exception {
+    /** Delivers a message that {@link #handle} has accepted, and returns the reason if it could not be converted. */
+    Optional<Throwable> deliver(ProxyReference ref) throws Exception {
         origin = ref.origin();
-        hasUnconvertible = false;
+        conversionFailure = null;
         proceedDeliver(ref);
-        return !hasUnconvertible;
+        return Optional.ofNullable(conversionFailure);
     }
 
     /** Returns the origin of the message that is being delivered. */

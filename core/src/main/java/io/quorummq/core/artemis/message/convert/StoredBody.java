@@ -13,6 +13,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQPropertyConversionException;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.message.LargeBodyReader;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeBody;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
 
 /** Measures and reads the body of a large or compressed message without loading it. */
@@ -26,6 +27,17 @@ public final class StoredBody {
     public static long unreadBytes(Message message) {
         var stored = message.isLargeMessage() ? message.getWholeMessageSize() : 0;
         return isCompressed(message) ? Math.max(stored, inflatedBytes(message)) : stored;
+    }
+
+    /** Returns whether a conversion failed because of the disk. Artemis has no exception type for that. */
+    public static boolean isReadFailure(Throwable failure) {
+        for (var cause = failure; cause != null; cause = cause.getCause()) {
+            var frames = cause.getStackTrace();
+            if (frames.length > 0 && frames[0].getClassName().startsWith(LargeBody.class.getName())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Like Artemis, accepts the property as a boolean or a string. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.consumer;
 
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles a message that cannot be converted for its consumer by moving it to the queue's dead-letter destination. If
  * there is none, the message stays in the queue for consumers of other protocols and is not offered to this consumer
- * again.
+ * again. A message whose file could not be read always stays, because the fault is not in its content.
  */
 public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHandler, ActiveMQServerMessagePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(UnconvertibleMessagePlugin.class);
@@ -56,14 +57,17 @@ public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHan
             if (ref == null) {
                 return; // The consumer has closed and released the message.
             }
+            var isOfDisk = StoredBody.isReadFailure(reason);
             LOG.warn(
-                    "Queue {}: message {} cannot be converted for a consumer and will be dead-lettered"
-                            + " or left for other consumers: {}",
+                    "Queue {}: message {} {} left for other consumers: {}",
                     queue.getName(),
                     id,
+                    isOfDisk
+                            ? "cannot be read from the disk and is"
+                            : "cannot be converted for a consumer and will be dead-lettered or",
                     reason.toString());
             consumer.metricsAcknowledge(ref, null);
-            if (!isDeadLettered(queue, ref)) {
+            if (isOfDisk || !isDeadLettered(queue, ref)) {
                 ConsumerRejections.reject(consumer, ref);
                 ref.decrementDeliveryCount();
                 queue.cancel(ref, clock.millis());

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
@@ -42,6 +43,21 @@ final class AmqpDeliveryConverterTest {
         assertThat(textOf(converted)).isEqualTo(pairs + "\ufffd".repeat(80_000));
         assertThat(converted.getStringProperty("color")).isEqualTo("red");
         assertThat(converted.getMessageID()).isEqualTo(stored.getMessageID());
+    }
+
+    @Test
+    void failureOfTheDiskIsToldFromMalformedContent() throws Exception {
+        var stored = large("x".repeat(200_000));
+        stored.setType(Message.MAP_TYPE);
+        assertThatThrownBy(() -> convert(stored)).matches(failure -> !StoredBody.isReadFailure(failure));
+
+        Files.delete(directory.resolve("7.msg"));
+        Files.createDirectory(directory.resolve("7.msg"));
+
+        for (var type : new byte[] {Message.MAP_TYPE, Message.TEXT_TYPE, Message.BYTES_TYPE}) {
+            stored.setType(type);
+            assertThatThrownBy(() -> convert(stored)).matches(StoredBody::isReadFailure);
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -9,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,8 @@ final class Link {
 
     /** Beyond this, consumers get no messages until the link has caught up. */
     private static final long BACKLOG_BYTES_MAX = 2 << 20;
+
+    private static final int ENCODING_COPIES = 4;
 
     private final RemoteContext context;
     private final int peer;
@@ -94,13 +98,35 @@ final class Link {
 
     /** Sends a frame unless the link is closed. */
     void send(Frame frame) {
-        var bytes = FrameCodec.encode(frame);
-        synchronized (this) {
-            if (!isClosed) {
-                backlog.add(bytes);
-                backlogBytes += bytes.length;
-                startSending();
-            }
+        enqueue(FrameCodec.encode(frame), 0);
+    }
+
+    /**
+     * Sends a frame with a large body. It counts as backlog while it is read, because otherwise every thread could add one
+     * before the link stops taking messages.
+     */
+    void sendLarge(long bytes, Supplier<Frame> frame) {
+        addBacklog(bytes);
+        byte[] encoded;
+        try {
+            encoded = ConversionMemory.ofThisProcess()
+                    .compute(ENCODING_COPIES * bytes, () -> FrameCodec.encode(frame.get()));
+        } catch (RuntimeException e) {
+            addBacklog(-bytes); // The next heartbeat wakes the blocked consumers.
+            throw e;
+        }
+        enqueue(encoded, bytes);
+    }
+
+    private synchronized void addBacklog(long bytes) {
+        backlogBytes += bytes;
+    }
+
+    private synchronized void enqueue(byte[] frame, long countedBytes) {
+        if (!isClosed) {
+            backlog.add(frame);
+            backlogBytes += frame.length - countedBytes;
+            startSending();
         }
     }
 

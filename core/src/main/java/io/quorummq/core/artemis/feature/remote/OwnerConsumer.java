@@ -99,6 +99,16 @@ final class OwnerConsumer {
     void deliver(Message message, int count) {
         var ref = Objects.requireNonNull(offered);
         offered = null;
+        var needsNewId = OpenWireDuplicateBypass.needsNewId(ref)
+                || context.engine().part(RewindEngine.class).isRewound(ref);
+        if (message.isLargeMessage()) {
+            link.sendLarge(message.getWholeMessageSize(), () -> nextDelivery(ref, message, count, needsNewId));
+        } else {
+            link.send(nextDelivery(ref, message, count, needsNewId));
+        }
+    }
+
+    private Frame nextDelivery(MessageReference ref, Message message, int count, boolean needsNewId) {
         EncodedMessage encoded;
         try {
             encoded = EncodedMessage.of(message);
@@ -111,10 +121,8 @@ final class OwnerConsumer {
         }
         sentMessages.incrementAndGet();
         sentBytes.addAndGet(encoded.size());
-        var needsNewId = OpenWireDuplicateBypass.needsNewId(ref)
-                || context.engine().part(RewindEngine.class).isRewound(ref);
         var origin = new MqttShards.Origin(real.getQueue().getID(), ref.getMessageID());
-        link.send(new Frame.Deliver(real.getID(), recalls.get(), lastDelivery, count, needsNewId, origin, encoded));
+        return new Frame.Deliver(real.getID(), recalls.get(), lastDelivery, count, needsNewId, origin, encoded);
     }
 
     void onEndOfQueue() {

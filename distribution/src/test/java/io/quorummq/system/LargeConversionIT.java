@@ -165,6 +165,34 @@ final class LargeConversionIT {
     }
 
     @Test
+    void xpathMatchesALargeCompressedDocumentUnlessItHasTooManyNodes() throws Exception {
+        var document = "<a>中" + "x".repeat(7_500_000) + "</a>";
+        send(Client.COMPRESSING_CORE, "<a>" + "<b/>".repeat(1_800_000) + "</a>");
+        send(Client.COMPRESSING_CORE, document);
+
+        try (var connection = Client.CORE.connect()) {
+            var session = connection.createSession();
+            var message = session.createConsumer(session.createQueue(name), "XPATH '/a'")
+                    .receive(PATIENCE_MILLIS);
+
+            assertThat(document.equals(message.getBody(String.class))).isTrue();
+        }
+    }
+
+    @Test
+    void slowConsumerNeitherBlocksOthersNorIsDisconnected() throws Exception {
+        var text = "x".repeat(BYTES / 2);
+        try (var slow = stomp()) {
+            slow.confirm("SUBSCRIBE id:1 ack:client destination:/queue/" + name);
+            send(Client.AMQP, text);
+
+            new LargeConversionIT().textAtTheLimitIsDelivered(Client.AMQP, Client.CORE);
+
+            assertThat(slow.bodies(1).contains(text)).isTrue();
+        }
+    }
+
+    @Test
     void subscribersTakeTurns() throws Exception {
         var text = "x".repeat(BYTES);
         var subscribers = new ArrayList<MqttTestClient>();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that conversions and decompressions of large bodies reserve before they start. One that needs more than all of
- * it runs alone.
+ * it runs alone, apart from converted bodies that wait for slow clients and take up to half of it.
  */
 public final class ConversionMemory {
     private static final ConversionMemory OF_THIS_PROCESS =
@@ -19,6 +19,7 @@ public final class ConversionMemory {
     private final long bytesMax;
     private final Set<Reservation> waiting = new LinkedHashSet<>();
     private long reservedBytes;
+    private long unsentBytes;
     private int computations;
 
     public ConversionMemory(long bytesMax) {
@@ -64,14 +65,14 @@ public final class ConversionMemory {
         }
     }
 
-    /** Returns whether a reservation waits for memory. */
-    public synchronized boolean isContended() {
-        return !waiting.isEmpty();
+    /** Returns whether a reservation has to wait until clients have read their converted bodies. */
+    public synchronized boolean isBlockedByClients() {
+        return !waiting.isEmpty() && !hasRoom(waiting.iterator().next().bytes, unsentBytes);
     }
 
     private synchronized void beginComputation(long bytes) {
         var isInterrupted = false;
-        while (computations > 0 && !hasRoom(bytes)) {
+        while (computations > 0 && !hasRoom(bytes, reservedBytes)) {
             try {
                 wait();
             } catch (InterruptedException e) {
@@ -85,8 +86,9 @@ public final class ConversionMemory {
         }
     }
 
-    private boolean hasRoom(long bytes) {
-        return reservedBytes == 0 || bytes <= bytesMax - reservedBytes;
+    private boolean hasRoom(long bytes, long takenBytes) {
+        var runsAlone = takenBytes == unsentBytes && unsentBytes <= bytesMax / 2;
+        return runsAlone || bytes <= bytesMax - takenBytes;
     }
 
     private synchronized void free(long bytes) {
@@ -102,7 +104,7 @@ public final class ConversionMemory {
 
     private synchronized @Nullable Reservation takeGrantable() {
         var first = waiting.isEmpty() ? null : waiting.iterator().next();
-        if (first == null || !hasRoom(first.bytes)) {
+        if (first == null || !hasRoom(first.bytes, reservedBytes)) {
             return null;
         }
         waiting.remove(first);
@@ -113,9 +115,10 @@ public final class ConversionMemory {
 
     /** Memory that is requested or held. */
     public final class Reservation implements AutoCloseable {
-        private final long bytes;
         private final CompletableFuture<Void> granted = new CompletableFuture<>();
+        private volatile long bytes;
         private volatile boolean isHeld;
+        private boolean isUnsent;
 
         private Reservation(long bytes) {
             this.bytes = bytes;
@@ -134,6 +137,19 @@ public final class ConversionMemory {
             var unused = granted.thenRunAsync(action, executor);
         }
 
+        /** Ends the conversion, and keeps only the memory of its result until the client has read it. */
+        public void keepUnsent(long resultBytes) {
+            synchronized (ConversionMemory.this) {
+                if (isHeld && !isUnsent) {
+                    isUnsent = true;
+                    unsentBytes += resultBytes;
+                    free(bytes - resultBytes);
+                    bytes = resultBytes;
+                }
+            }
+            grantWaiting();
+        }
+
         /** Frees the memory or withdraws the request. Further calls do nothing. */
         @Override
         public void close() {
@@ -141,6 +157,7 @@ public final class ConversionMemory {
                 waiting.remove(this);
                 if (isHeld) {
                     isHeld = false;
+                    unsentBytes -= isUnsent ? bytes : 0;
                     free(bytes);
                 }
             }

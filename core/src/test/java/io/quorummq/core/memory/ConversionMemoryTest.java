@@ -12,6 +12,23 @@ final class ConversionMemoryTest {
     private final ConversionMemory memory = new ConversionMemory(100);
 
     @Test
+    void slowClientsBlockOthersOnlyWithMoreThanHalfOfTheMemory() {
+        var slow = memory.reserve(90);
+        var huge = memory.reserve(500);
+        var next = memory.reserve(500);
+
+        slow.keepUnsent(50);
+        assertThat(List.of(huge.isHeld(), next.isHeld(), memory.isBlockedByClients()))
+                .containsExactly(true, false, false);
+
+        huge.keepUnsent(1);
+        assertThat(List.of(next.isHeld(), memory.isBlockedByClients())).containsExactly(false, true);
+
+        slow.close();
+        assertThat(next.isHeld()).isTrue();
+    }
+
+    @Test
     void reservationAboveTheLimitRunsAloneAndIsNotOvertaken() {
         var first = memory.reserve(10);
         var huge = memory.reserve(500);

@@ -58,6 +58,7 @@ import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -170,6 +171,34 @@ final class GatewayShardsTest {
                 }
             }
             requireNoConnectionsLeft();
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource(delimiter = ' ', textBlock = """
+            amqp:// all tcp://%s?httpEnabled=true
+            amqp:// tls tcp://%s?sslEnabled=true&trustAll=true&verifyHost=false
+            tcp:// all amqpws://%s
+            tcp:// tls amqpwss://%s?transport.trustAll=true&transport.verifyHost=false
+            """)
+    void convertedLargeMessagesArriveOverEachTransport(String producerScheme, String acceptor, String template)
+            throws Exception {
+        var text = "aé中".repeat(100_000);
+        for (var isRelayed : List.of(false, true)) {
+            try (var producer = connect(producerScheme + cluster.endpoint(false, "all"), BOB);
+                    var consumer = connect(template.formatted(cluster.endpoint(isRelayed, acceptor)), BOB)) {
+                var name = "q" + UUID.randomUUID();
+                var sending = producer.createSession();
+                var receiving = consumer.createSession();
+                var messages = receiving.createConsumer(receiving.createQueue(name));
+                // The second one needs the reservation of the first to have ended.
+                for (var i = 0; i < 2; i++) {
+                    sending.createProducer(sending.createQueue(name)).send(sending.createTextMessage(text));
+                    assertThat(text.equals(messages.receive(PATIENCE.toMillis()).getBody(String.class)))
+                            .isTrue();
+                }
+            }
         }
     }
 

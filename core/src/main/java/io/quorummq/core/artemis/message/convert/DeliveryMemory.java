@@ -42,10 +42,17 @@ public record DeliveryMemory(
         var reservation = ConversionCost.isLarge(stored)
                 ? DeliveryReservation.of(consumer).filter(DeliveryReservation::use)
                 : Optional.<DeliveryReservation>empty();
-        try {
+        if (reservation.isEmpty()) {
             return delivery.getAsInt();
+        }
+        // Only core and STOMP report the size of a delivery. For the others, core text can grow by half.
+        var unsentBytes = StoredBody.unreadBytes(stored) * 3 / 2;
+        try {
+            var reported = delivery.getAsInt();
+            unsentBytes = Math.max(unsentBytes, reported);
+            return reported;
         } finally {
-            reservation.ifPresent(used -> used.releaseWhenSent(session));
+            reservation.get().releaseWhenSent(session, unsentBytes);
         }
     }
 

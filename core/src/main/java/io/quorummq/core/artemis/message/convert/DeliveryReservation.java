@@ -15,6 +15,7 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
+import org.apache.qpid.proton.engine.EndpointState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class DeliveryReservation {
     private static final String ATTACHMENT = "quorummq-delivery-reservation";
     private static final Duration STALL_MAX = Duration.ofSeconds(30);
     private static final Duration LINK_CHECK_PAUSE = Duration.ofMillis(5);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
     private final ConversionMemory memory;
     private final ConversionMemory.Reservation reserved;
@@ -33,11 +35,13 @@ final class DeliveryReservation {
     private final ChannelFutureListener onClose = closed -> release();
     private final AtomicReference<State> state = new AtomicReference<>(State.UNUSED);
     private volatile boolean isAwaited;
+    private volatile boolean wasAwaited;
     private volatile @Nullable Future<?> stallCheck;
 
     private enum State {
         UNUSED,
         SENDING,
+        DECLINED,
         RELEASED
     }
 
@@ -70,8 +74,13 @@ final class DeliveryReservation {
         queue.getExecutor().execute(() -> {
             // Waits for a direct delivery on a producer's thread.
             synchronized (queue) {
-                if (withdrawIfBelow(Long.MAX_VALUE)) {
-                    promptIfAwaited();
+                if (!wasAwaited) {
+                    withdrawIfBelow(Long.MAX_VALUE);
+                } else if (state.compareAndSet(State.UNUSED, State.DECLINED)) {
+                    // Without a pause, consumers that are stopped or lack credit would pass the memory around in a busy
+                    // loop.
+                    reserved.close();
+                    BackgroundTasks.after(channel.eventLoop(), RETRY_PAUSE, this::releaseAndPrompt);
                 }
             }
         });
@@ -90,6 +99,9 @@ final class DeliveryReservation {
     /** Returns whether a conversion can start. If not, the consumer is prompted when that changes. */
     boolean isUsable() {
         isAwaited = state.get() != State.UNUSED || !reserved.isHeld();
+        if (isAwaited) {
+            wasAwaited = true;
+        }
         return !isAwaited;
     }
 
@@ -109,7 +121,8 @@ final class DeliveryReservation {
         return reserved.isHeld() && state.compareAndSet(State.UNUSED, State.SENDING);
     }
 
-    void releaseWhenSent(SessionCallback session) {
+    void releaseWhenSent(SessionCallback session, long unsentBytes) {
+        reserved.keepUnsent(unsentBytes);
         Runnable watch = () -> channel.eventLoop().execute(() -> {
             closeIfStalled(-1);
             // An AMQP connection has only scheduled its write by now.
@@ -131,17 +144,20 @@ final class DeliveryReservation {
         } else {
             // Writes complete in order. This one bypasses the encoders.
             channel.flush();
-            first.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
-                release();
-                consumer.getQueue().getExecutor().execute(this::promptIfAwaited);
-            });
+            first.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> releaseAndPrompt());
         }
+    }
+
+    private void releaseAndPrompt() {
+        release();
+        consumer.getQueue().getExecutor().execute(this::promptIfAwaited);
     }
 
     /** An AMQP link keeps a message while the connection is not writable or the client's session window is closed. */
     private long bytesInLink() {
         return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
                         && link.getSender().getQueued() > 0
+                        && link.getSender().getSession().getRemoteState() != EndpointState.CLOSED
                 ? link.getSender().getSession().getOutgoingBytes()
                 : 0;
     }
@@ -153,7 +169,7 @@ final class DeliveryReservation {
         }
         // Heartbeats add to the output of a stalled connection, so its size does not show progress.
         var position = System.identityHashCode(output.current()) + output.currentProgress() + bytesInLink();
-        if (position == positionBefore && memory.isContended()) {
+        if (position == positionBefore && memory.isBlockedByClients()) {
             LOG.warn(
                     "Closing the connection from {}: the client has read nothing of a large message for {} s, and other"
                             + " consumers wait for its memory. Unacknowledged messages will be redelivered.",

@@ -35,12 +35,16 @@ public final class JsonValueRenderer {
      * @throws IllegalArgumentException if the text is too large for the heap; escapes take six characters for one
      */
     public static String of(Object value) {
+        return of(value, CHARACTERS_MAX);
+    }
+
+    static String of(Object value, long charactersMax) {
         var text = new StringWriter() {
             @Override
             public void write(char[] characters, int offset, int length) {
-                if ((long) getBuffer().length() + length > CHARACTERS_MAX) {
+                if ((long) getBuffer().length() + length > charactersMax) {
                     throw new IllegalArgumentException(
-                            "the value is too large as JSON; allowed: up to " + CHARACTERS_MAX + " characters");
+                            "the value is too large as JSON; allowed: up to " + charactersMax + " characters");
                 }
                 super.write(characters, offset, length);
             }

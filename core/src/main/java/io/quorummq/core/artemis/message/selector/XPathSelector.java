@@ -26,7 +26,11 @@ import org.xml.sax.helpers.DefaultHandler;
 public final class XPathSelector extends JAXPXPathEvaluator {
     private static final int ELEMENT_DEPTH_MAX = 500;
     private static final int ENTITY_CHARACTERS_MAX = 1_000_000;
-    private static final int DOCUMENT_BYTES_PER_BYTE = 16;
+    private static final int TEXT_COPIES = 6;
+    private static final int NODE_BYTES = 128;
+
+    /** The size of {@code <a/>} in a core text. */
+    private static final int STORED_NODE_BYTES_MIN = 8;
 
     private XPathSelector(String expression) {
         super(LeadingDescents.of(expression).rewritten(), newParser());
@@ -80,11 +84,18 @@ public final class XPathSelector extends JAXPXPathEvaluator {
     /** A small compressed body can hold a document of any size. One that is too large never matches, like a large message. */
     private boolean evaluateCore(ICoreMessage message) {
         var memory = ConversionMemory.ofThisProcess();
-        var bytes = DOCUMENT_BYTES_PER_BYTE * StoredBody.unreadBytes(message);
-        return bytes <= memory.bytesMax()
-                && memory.compute(bytes, () -> {
+        var stored = StoredBody.unreadBytes(message);
+        var textBytes = TEXT_COPIES * stored;
+        var nodesMax = (memory.bytesMax() * 3 / 2 - textBytes) / NODE_BYTES;
+        var possibleNodes = stored / STORED_NODE_BYTES_MIN;
+        return nodesMax > 0
+                && memory.compute(textBytes + NODE_BYTES * Math.min(possibleNodes, nodesMax), () -> {
                     var text = message.getStringBody();
-                    return text != null && evaluate(text);
+                    return text != null && (possibleNodes <= nodesMax || nodesOf(text) <= nodesMax) && evaluate(text);
                 });
+    }
+
+    private static long nodesOf(String document) {
+        return document.chars().filter(c -> c == '<' || c == '=' || c == '&').count();
     }
 }

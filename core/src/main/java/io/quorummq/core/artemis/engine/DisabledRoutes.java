@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.artemis.message.selector.StoredFilter;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.queue.UnreadableKind;
 import java.util.Map;
@@ -65,8 +66,49 @@ final class DisabledRoutes implements EnginePart, ActiveMQServerMessagePlugin, A
         forgetFilter(queue);
     }
 
-    /** Called when a queue has been deleted or has another filter. */
-    void forgetFilter(Queue queue) {
+    /**
+     * Returns whether a queue takes a message for which its filter has failed. A subscription does, because the publish
+     * is confirmed. It is paused, so that its consumers get no message that the filter might exclude.
+     */
+    boolean takesUnfiltered(SimpleString name) {
+        var queue = server.locateQueue(name);
+        if (queue == null || queue.getRoutingType() == RoutingType.ANYCAST) {
+            return false;
+        }
+        if (!queue.isPersistedPause()) {
+            queue.pause();
+            // Storing the pause blocks the thread.
+            queue.getExecutor().execute(() -> {
+                if (!queue.isPersistedPause()) {
+                    queue.pause(true);
+                }
+            });
+        }
+        return true;
+    }
+
+    /** Updates a queue. Artemis parses the old filter again, so an unreadable one is replaced first. */
+    @Nullable
+    Queue update(QueueConfiguration changed, Callable<Queue> update) throws Exception {
+        var queue = server.locateQueue(changed.getName());
+        if (queue == null || !(queue.getFilter() instanceof StoredFilter stored)) {
+            return update.call();
+        }
+        if (changed.getFilterString() != null) {
+            queue.setFilter(stored.withParsableText());
+        }
+        try {
+            return update.call();
+        } finally {
+            if (queue.getFilter() instanceof StoredFilter) {
+                queue.setFilter(stored);
+            } else {
+                forgetFilter(queue);
+            }
+        }
+    }
+
+    private void forgetFilter(Queue queue) {
         forget(UnreadableKind.FILTER, QUEUE, queue.getName().toString());
     }
 

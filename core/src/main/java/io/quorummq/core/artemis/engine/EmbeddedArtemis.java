@@ -328,7 +328,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        OpenWireDispatcher.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
+        unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
+        OpenWireDispatcher.interceptor(server).ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         context.part(PluginEngine.class).open(plugins, configuration.shard());
         server.registerBrokerPlugins(rules(unsafe));

@@ -18,7 +18,6 @@ import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
-import io.quorummq.core.artemis.message.selector.StoredFilter;
 import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.protocol.stomp.StompSubscriptions;
@@ -58,6 +57,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -159,6 +159,16 @@ final class EngineServer extends TenantSessionServer {
             @Override
             public void activationComplete() {
                 context.serve();
+            }
+        });
+    }
+
+    /** Adds an interceptor behind those of {@code broker.xml}. Must be called before the start. */
+    void addLastIncomingInterceptor(BaseInterceptor<?> interceptor) {
+        registerActivateCallback(new ActivateCallback() {
+            @Override
+            public void activated() {
+                getRemotingService().addIncomingInterceptor(interceptor);
             }
         });
     }
@@ -391,11 +401,8 @@ final class EngineServer extends TenantSessionServer {
             declared.reconcile(queue);
         }
         SelectorDepthLimit.check(queue.getFilterString());
-        var updated = super.updateQueue(queue, forced);
+        var updated = disabledRoutes().update(queue, () -> super.updateQueue(queue, forced));
         if (updated != null) {
-            if (!(updated.getFilter() instanceof StoredFilter)) {
-                disabledRoutes().forgetFilter(updated);
-            }
             context.part(TenantEngine.class).afterUpdateQueue(updated);
             if (updated instanceof GateQueue gate) {
                 // The update may have made it a queue whose stored CMQ attributes apply.

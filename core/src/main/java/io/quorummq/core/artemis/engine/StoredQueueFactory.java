@@ -44,7 +44,10 @@ final class StoredQueueFactory implements QueueFactory {
             return queues.createQueueWith(config, paging, parsed);
         }
         config.setFilterString(text);
-        var filter = StoredFilter.load(text, failure -> disabled.disableFilter(config, failure));
+        var filter = StoredFilter.load(
+                text,
+                failure -> disabled.disableFilter(config, failure),
+                () -> disabled.takesUnfiltered(config.getName()));
         if (!(filter instanceof StoredFilter)) {
             return queues.createQueueWith(config, paging, filter);
         }

@@ -34,13 +34,25 @@ public final class OpenWire {
      */
     public static final SimpleString RAW_BODY = SimpleString.of("QMQ_BODY_" + UUID.randomUUID());
 
+    private static final String INTERCEPTOR = "org.apache.activemq.artemis.core.protocol.openwire.OpenWireInterceptor";
+
     private OpenWire() {}
+
+    /** Returns whether this is an OpenWire interceptor that a user has installed. */
+    public static boolean isUserInterceptor(Object interceptor) {
+        try {
+            return !Proxy.isProxyClass(interceptor.getClass())
+                    && Class.forName(INTERCEPTOR).isInstance(interceptor);
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
+    }
 
     /** Returns a proxy that implements Artemis' OpenWire interceptor, or empty if OpenWire is not installed. */
     @SuppressWarnings("ReferenceEquality")
     public static Optional<BaseInterceptor<?>> interceptor(CommandInterceptor interceptor) {
         try {
-            var type = Class.forName("org.apache.activemq.artemis.core.protocol.openwire.OpenWireInterceptor");
+            var type = Class.forName(INTERCEPTOR);
             return Optional.of((BaseInterceptor<?>) Proxy.newProxyInstance(
                     type.getClassLoader(),
                     new Class<?>[] {type},

@@ -105,6 +105,8 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     public void setFilter(@Nullable Filter filter) {
         FilterCorrector.applyTo(filter);
         super.setFilter(filter);
+        // Artemis stores the configuration, and leaves the old filter in it.
+        queueConfiguration.setFilterString(filter == null ? null : filter.getFilterString());
     }
 
     @Override

@@ -230,6 +230,8 @@ public final class GateQueue extends QueueImpl
     public void setFilter(@Nullable Filter filter) {
         FilterCorrector.applyTo(filter);
         super.setFilter(filter);
+        // Artemis stores the configuration, and leaves the old filter in it.
+        queueConfiguration.setFilterString(filter == null ? null : filter.getFilterString());
     }
 
     @Override

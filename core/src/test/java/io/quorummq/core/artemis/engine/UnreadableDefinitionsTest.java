@@ -59,6 +59,25 @@ final class UnreadableDefinitionsTest {
     }
 
     @Test
+    void updateReplacesAnUnreadableFilterForGood() throws Exception {
+        engine.create();
+        storeFilter("orders", INVALID);
+        engine.restart();
+        var update = QueueConfiguration.of("orders");
+
+        assertThatThrownBy(() -> server().updateQueue(update.setFilterString("a = = 1")))
+                .hasMessageContaining("a = = 1");
+        assertThat(server().locateQueue("orders").getFilter().getFilterString().toString())
+                .isEqualTo(INVALID);
+        server().updateQueue(update.setFilterString("a IS NULL"));
+
+        engine.send("accepted");
+        engine.restart();
+        assertThat(server().locateQueue("orders").getFilter().getFilterString().toString())
+                .isEqualTo("a IS NULL");
+    }
+
+    @Test
     void queueWithUnreadableFilterKeepsItsMessagesAndRejectsNewOnes() throws Exception {
         engine.create();
         engine.send("kept");
@@ -80,7 +99,7 @@ final class UnreadableDefinitionsTest {
     }
 
     @Test
-    void subscriptionWithUnreadableFilterMatchesNothingAndDeepFilterKeepsWorking() throws Exception {
+    void subscriptionWithUnreadableFilterIsPausedWithEveryMessageAndDeepFilterKeepsWorking() throws Exception {
         var filters = Map.of(
                 "invalid",
                 INVALID,
@@ -106,7 +125,8 @@ final class UnreadableDefinitionsTest {
                         .toString())
                 .isEqualTo(INVALID);
         for (var name : filters.keySet()) {
-            await().until(() -> server().locateQueue(name).getMessageCount() == (name.equals("deep") ? 2 : 1));
+            await().until(() -> server().locateQueue(name).getMessageCount() == 2);
+            await().until(() -> server().locateQueue(name).isPersistedPause() != name.equals("deep"));
             server().destroyQueue(SimpleString.of(name));
         }
     }
@@ -202,7 +222,8 @@ final class UnreadableDefinitionsTest {
         assertThat(topics.subscribeHttp("other", nameless.id()).id()).isNotEqualTo(nameless.id());
         var successor = topics.subscribeHttp("news", "hook");
         topics.publish("news", "after");
-        await().untilAsserted(() -> assertThat(topics.pendingBodies(successor)).containsExactly("before", "after"));
+        await().untilAsserted(() ->
+                assertThat(topics.pendingBodies(successor)).containsExactly("before", "meanwhile", "after"));
         now(engine.broker().topics().delete(topics.subscribeHttp("news", nameless.id())));
         now(engine.broker().topics().update(topic, topic.maxMessageBytes(), false));
     }

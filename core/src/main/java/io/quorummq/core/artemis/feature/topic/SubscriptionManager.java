@@ -49,7 +49,7 @@ final class SubscriptionManager {
     private final InstantSource clock;
     private final Map<String, BoundSubscription> bound = new ConcurrentHashMap<>();
 
-    /** These receive no messages, but keep their push queues. They are keyed by ID. */
+    /** These deliver no messages, but keep their push queues. They are keyed by ID. */
     private final Map<String, UnreadableSubscription> unreadable = new ConcurrentHashMap<>();
 
     private record BoundSubscription(Subscription subscription, SubscriptionFilterAdapter filter) {}
@@ -87,6 +87,9 @@ final class SubscriptionManager {
         var id = InternalQueues.PUSH.id(queue);
         return id.map(bound::get)
                 .<Filter>map(BoundSubscription::filter)
+                .or(() -> id.map(unreadable::get)
+                        .flatMap(UnreadableSubscription::filter)
+                        .map(SubscriptionFilterAdapter::new))
                 .or(() -> id.filter(unreadable::containsKey)
                         .map(lost -> StoredFilter.disabled(SimpleString.of("FALSE"))));
     }

@@ -22,6 +22,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -68,7 +69,8 @@ final class TopicRecords {
                 var lost = new UnreadableSubscription(
                         id,
                         RecordFields.salvage(record, "topic"),
-                        RecordFields.salvage(record, "name").orElse(id));
+                        RecordFields.salvage(record, "name").orElse(id),
+                        salvageFilter(record));
                 // An endpoint may have a secret.
                 var reason = e.getCause() instanceof URISyntaxException ? "the endpoint is invalid" : e.toString();
                 unreadable.report(UnreadableKind.RECORD, lost.owner(), lost.item(), reason);
@@ -76,6 +78,14 @@ final class TopicRecords {
             }
         });
         return read;
+    }
+
+    private static Optional<SubscriptionFilter> salvageFilter(String record) {
+        try {
+            return Optional.of(filter(RecordFields.parse(record)));
+        } catch (RuntimeException e) {
+            return Optional.empty();
+        }
     }
 
     private static void forEachLive(KeyValueRecords records, BiConsumer<String, String> action) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.topic;
 
+import io.quorummq.core.topic.SubscriptionFilter;
 import java.util.Optional;
 
 /**
@@ -9,7 +10,7 @@ import java.util.Optional;
  * @param topic the address of its topic
  * @param name its name, or else its ID
  */
-record UnreadableSubscription(String id, Optional<String> topic, String name) {
+record UnreadableSubscription(String id, Optional<String> topic, String name, Optional<SubscriptionFilter> filter) {
     /** Returns the name of the object under which it is reported. */
     String owner() {
         return topic.orElse(id);

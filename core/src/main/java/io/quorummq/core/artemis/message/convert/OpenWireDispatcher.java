@@ -17,6 +17,7 @@ import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.buffers.impl.ChannelBufferWrapper;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.remoting.Connection;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +33,28 @@ public final class OpenWireDispatcher {
     private OpenWireDispatcher() {}
 
     /** Returns an interceptor for outgoing commands, or empty if OpenWire is not installed. */
-    public static Optional<BaseInterceptor<?>> interceptor() {
+    public static Optional<BaseInterceptor<?>> interceptor(ActiveMQServer server) {
         return OpenWire.interceptor((command, connection) -> {
             var message = CURRENT.get();
             if (message == null || !command.getClass().getSimpleName().equals("MessageDispatch")) {
                 return true;
             }
             CURRENT.remove();
-            write(message, command, connection);
+            try {
+                if (server.getRemotingService().getOutgoinInterceptors().stream()
+                        .anyMatch(OpenWire::isUserInterceptor)) {
+                    // They may read and change the body, which must then be one array.
+                    setContent(command, message.bodyAsArray());
+                    return true;
+                }
+                write(message, command, connection);
+            } catch (ReflectiveOperationException | RuntimeException e) {
+                // After an exception from an interceptor, Artemis would send the placeholder.
+                var unused = connection.asyncFail(new ActiveMQException(
+                        "Failed to encode message " + message.getMessageID() + " for OpenWire",
+                        e,
+                        ActiveMQExceptionType.INTERNAL_ERROR));
+            }
             return false;
         });
     }
@@ -65,43 +80,28 @@ public final class OpenWireDispatcher {
     }
 
     /** Finds the place of the body by encoding the command with two bodies of one byte. Its length precedes it. */
-    private static void write(PreparedMessage message, Object command, RemotingConnection connection) {
-        try {
-            if (isVetoed(command, connection)) {
-                return;
-            }
-            // The connection's own encoder is locked while it decodes an incoming frame.
-            var format = call(call(connection, "wireFormat"), "copy");
-            var frame = encode(format, command, (byte) 0);
-            var at = Arrays.mismatch(frame, encode(format, command, (byte) 1));
-            var start = ByteBuffer.wrap(Arrays.copyOf(frame, at));
-            start.putInt(0, start.getInt(0) - 1 + message.bodyBytes()).putInt(at - Integer.BYTES, message.bodyBytes());
-            var whole = message.bodyBetween(start.array(), Arrays.copyOfRange(frame, at + 1, frame.length));
-            connection.getTransportConnection().write(new ChannelBufferWrapper(whole), false, false);
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            // After an exception from an interceptor, Artemis would send the placeholder.
-            var unused = connection.asyncFail(new ActiveMQException(
-                    "Failed to encode message " + message.getMessageID() + " for OpenWire",
-                    e,
-                    ActiveMQExceptionType.INTERNAL_ERROR));
-        }
+    private static void write(PreparedMessage message, Object command, RemotingConnection connection)
+            throws ReflectiveOperationException {
+        // The connection's own encoder is locked while it decodes an incoming frame.
+        var format = call(call(connection, "wireFormat"), "copy");
+        var frame = encode(format, command, (byte) 0);
+        var at = Arrays.mismatch(frame, encode(format, command, (byte) 1));
+        var start = ByteBuffer.wrap(Arrays.copyOf(frame, at));
+        start.putInt(0, start.getInt(0) - 1 + message.bodyBytes()).putInt(at - Integer.BYTES, message.bodyBytes());
+        var whole = message.bodyBetween(start.array(), Arrays.copyOfRange(frame, at + 1, frame.length));
+        connection.getTransportConnection().write(new ChannelBufferWrapper(whole), false, false);
     }
 
-    /** Calls the interceptors of {@code broker.xml}, which Artemis skips after this one. */
-    private static boolean isVetoed(Object command, RemotingConnection connection) throws ReflectiveOperationException {
-        var manager = call(call(connection, "getContext"), "getBroker");
-        var invoke = manager.getClass()
-                .getMethod(
-                        "invokeOutgoing", Class.forName("org.apache.activemq.command.Command"), connection.getClass());
-        return invoke.invoke(manager, command, connection) != null;
-    }
-
-    private static byte[] encode(Object format, Object command, byte body) throws ReflectiveOperationException {
+    private static void setContent(Object command, byte[] body) throws ReflectiveOperationException {
         var message = call(command, "getMessage");
         var bytes = message.getClass().getMethod("getContent").getReturnType();
         message.getClass()
                 .getMethod("setContent", bytes)
-                .invoke(message, bytes.getConstructor(byte[].class).newInstance((Object) new byte[] {body}));
+                .invoke(message, bytes.getConstructor(byte[].class).newInstance((Object) body));
+    }
+
+    private static byte[] encode(Object format, Object command, byte body) throws ReflectiveOperationException {
+        setContent(command, new byte[] {body});
         var frame = new ByteArrayOutputStream();
         format.getClass()
                 .getMethod("marshal", Object.class, DataOutput.class)

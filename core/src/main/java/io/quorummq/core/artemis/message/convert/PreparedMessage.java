@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.quorummq.core.artemis.message.OpenWire;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
@@ -33,6 +34,11 @@ public final class PreparedMessage extends CoreMessage {
 
     public int bodyBytes() {
         return body.size();
+    }
+
+    /** Copies the body for an interceptor. */
+    public byte[] bodyAsArray() {
+        return ByteBufUtil.getBytes(bodyBetween(new byte[0], new byte[0]));
     }
 
     /** Returns the body between the start and the end of a frame, without copying it. */

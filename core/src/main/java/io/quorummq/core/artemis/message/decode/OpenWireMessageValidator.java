@@ -12,6 +12,9 @@ import java.util.Optional;
  * Validates the messages among OpenWire commands. It uses reflection because this module does not depend on OpenWire.
  */
 final class OpenWireMessageValidator {
+    /** Whether the body of the command that this thread has checked last is to be detached. */
+    private static final ThreadLocal<Boolean> DETACHES = ThreadLocal.withInitial(() -> false);
+
     private final Class<?> messageClass;
     private final Method type;
     private final Method isCompressed;
@@ -49,6 +52,7 @@ final class OpenWireMessageValidator {
 
     /** Removes the body and the properties of an unsafe message, and marks it to be rejected. */
     void check(Object command) throws ReflectiveOperationException {
+        DETACHES.set(false);
         if (!messageClass.isInstance(command)) {
             return;
         }
@@ -88,12 +92,20 @@ final class OpenWireMessageValidator {
         // Artemis reads only the start of a byte array in a compressed stream, and takes the rest for further values.
         var isMisread = kind == OpenWireEncodingValidator.STREAM_MESSAGE && (boolean) isCompressed.invoke(message);
         if (isMisread || fullSize > OpenWire.INLINE_BODY_BYTES_MAX) {
-            detachBody(message, size == array.length ? array : Arrays.copyOfRange(array, from, from + size));
+            DETACHES.set(true);
         }
     }
 
     /** Hides a large body from Artemis' converter, which would hold about ten times its size. */
-    private void detachBody(Object message, byte[] body) throws ReflectiveOperationException {
+    void detachBody(Object message) throws ReflectiveOperationException {
+        var bytes = DETACHES.get() ? content.invoke(message) : null;
+        if (bytes == null) {
+            return;
+        }
+        var array = (byte[]) data.invoke(bytes);
+        var from = (int) offset.invoke(bytes);
+        var size = (int) length.invoke(bytes);
+        var body = size == array.length ? array : Arrays.copyOfRange(array, from, from + size);
         // The message remembers its size, which the producer's flow control needs unchanged.
         messageClass.getMethod("getSize").invoke(message);
         messageClass.getMethod("setContent", content.getReturnType()).invoke(message, (Object) null);

@@ -2,9 +2,11 @@
 package io.quorummq.core.artemis.message.decode;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.message.OpenWire;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.Interceptor;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -62,6 +64,14 @@ public final class UnsafeMessageInterceptor implements Interceptor, ActiveMQServ
         if (openWire.isPresent()) {
             openWire.get().check(command);
         }
+    }
+
+    /** Returns the interceptor that detaches large OpenWire bodies. It must follow those of users, which may read them. */
+    public Optional<BaseInterceptor<?>> bodyDetacher() {
+        return openWire.flatMap(validator -> OpenWire.interceptor((command, connection) -> {
+            validator.detachBody(command);
+            return true;
+        }));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorummq.core.thread.Threads;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Message;
@@ -16,7 +17,7 @@ import org.apache.activemq.artemis.selector.filter.Filterable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stored filter that cannot be parsed, or that is deeper than a new one may be. It matches nothing from the moment at
+ * A stored filter that cannot be parsed, or that is deeper than a new one may be. A fallback decides from the moment at
  * which it fails. It keeps its text, because a client deletes a subscription whose filter differs from its own.
  */
 public final class StoredFilter implements Filter {
@@ -25,9 +26,12 @@ public final class StoredFilter implements Filter {
 
     private final SimpleString text;
     private final Consumer<Throwable> onFailure;
+    private final BooleanSupplier fallback;
     private volatile @Nullable Filter parsed;
 
-    private StoredFilter(SimpleString text, @Nullable Filter parsed, Consumer<Throwable> onFailure) {
+    private StoredFilter(
+            SimpleString text, @Nullable Filter parsed, Consumer<Throwable> onFailure, BooleanSupplier fallback) {
+        this.fallback = fallback;
         this.text = text;
         this.parsed = parsed;
         this.onFailure = onFailure;
@@ -35,15 +39,17 @@ public final class StoredFilter implements Filter {
 
     /** Returns a filter with this text that matches nothing. */
     public static Filter disabled(SimpleString text) {
-        return new StoredFilter(text, null, failure -> {});
+        return new StoredFilter(text, null, failure -> {}, () -> false);
     }
 
     /**
      * Parses and corrects a text that is not empty, without the limits for new filters.
      *
      * @param onFailure is called when the filter is disabled, now or while it is matched
+     * @param fallback is the result of each match of the disabled filter
      */
-    public static Filter load(SimpleString text, Consumer<Throwable> onFailure) throws InterruptedException {
+    public static Filter load(SimpleString text, Consumer<Throwable> onFailure, BooleanSupplier fallback)
+            throws InterruptedException {
         var isDeep = SelectorDepthLimit.isTooDeep(text.toString());
         var parsing = new FutureTask<>(() -> {
             var filter = FilterImpl.createFilter(text);
@@ -56,11 +62,16 @@ public final class StoredFilter implements Filter {
             parsing.run();
         }
         try {
-            return isDeep ? new StoredFilter(text, parsing.get(), onFailure) : parsing.get();
+            return isDeep ? new StoredFilter(text, parsing.get(), onFailure, fallback) : parsing.get();
         } catch (ExecutionException e) {
             onFailure.accept(FutureFailure.cause(e));
-            return disabled(text);
+            return new StoredFilter(text, null, onFailure, fallback);
         }
+    }
+
+    /** Returns the same filter with a valid text that no other filter has. */
+    public Filter withParsableText() {
+        return new StoredFilter(SimpleString.of("QMQ_REPLACED_FILTER IS NOT NULL"), parsed, onFailure, fallback);
     }
 
     @Override
@@ -81,11 +92,11 @@ public final class StoredFilter implements Filter {
     private boolean evaluate(Predicate<Filter> matching) {
         var filter = parsed;
         try {
-            return filter != null && matching.test(filter);
+            return filter == null ? fallback.getAsBoolean() : matching.test(filter);
         } catch (StackOverflowError e) {
             parsed = null;
             onFailure.accept(e);
-            return false;
+            return fallback.getAsBoolean();
         }
     }
 

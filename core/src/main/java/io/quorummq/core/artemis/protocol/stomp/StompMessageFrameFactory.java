@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.message.convert.ContentTypes;
 import io.quorummq.core.artemis.message.convert.InternalProperties;
 import io.quorummq.core.artemis.message.convert.PreparedMessage;
 import io.quorummq.core.artemis.storage.message.MessageBody;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
@@ -106,6 +107,19 @@ final class StompMessageFrameFactory {
                 var start = Arrays.copyOf(empty, empty.length - END_OF_FRAME.length);
                 buffer = new ChannelBufferWrapper(message.bodyBetween(start, END_OF_FRAME));
                 size = buffer.writerIndex();
+            }
+
+            @Override
+            public byte[] getBodyAsBytes() {
+                if (bytesBody == null) {
+                    bytesBody = message.bodyAsArray();
+                }
+                return bytesBody;
+            }
+
+            @Override
+            public String getBody() {
+                return new String(getBodyAsBytes(), StandardCharsets.UTF_8);
             }
         };
     }

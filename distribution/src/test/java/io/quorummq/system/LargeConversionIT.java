@@ -132,7 +132,7 @@ final class LargeConversionIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"AMQP,CORE,11000000", "CORE,AMQP,8000000", "AMQP,OPENWIRE,11000000"})
+    @CsvSource({"AMQP,CORE,32000000", "CORE,AMQP,16000000", "AMQP,OPENWIRE,32000000"})
     void mapAtTheLimitIsDelivered(Client producer, Client consumer, int characters) throws Exception {
         var map = Map.of("text", "中" + "x".repeat(characters));
 
@@ -143,7 +143,7 @@ final class LargeConversionIT {
 
     @Test
     void mapAboveTheLimitStaysForItsOwnProtocol() throws Exception {
-        var map = Map.of("text", "x".repeat(BYTES));
+        var map = Map.of("text", "x".repeat(40_000_000));
         send(Client.AMQP, map);
         send(Client.AMQP, "next");
 

@@ -20,9 +20,14 @@ final class BodyEncoder extends DataOutputStream {
 
     /** Runs the content twice. Nothing is written if it is malformed. */
     static void encode(OutputStream out, Content content) throws IOException {
-        var sizes = new ArrayDeque<Integer>();
-        content.writeTo(new BodyEncoder(OutputStream.nullOutputStream(), sizes, true));
-        content.writeTo(new BodyEncoder(out, sizes, false));
+        content.writeTo(new BodyEncoder(out, measure(content).sizes, false));
+    }
+
+    /** Runs the content without writing it. */
+    static BodyEncoder measure(Content content) throws IOException {
+        var measured = new BodyEncoder(OutputStream.nullOutputStream(), new ArrayDeque<>(), true);
+        content.writeTo(measured);
+        return measured;
     }
 
     /** Copies exactly this many bytes. */
@@ -45,6 +50,12 @@ final class BodyEncoder extends DataOutputStream {
     /** Returns the size of the value that {@link #writeSized} writes next. */
     int nextSize() {
         return isMeasuring ? 0 : sizes.element();
+    }
+
+    void writeBinary(int code, DataInputStream in, int length) throws IOException {
+        writeByte(code);
+        writeInt(length);
+        copy(in, length, this);
     }
 
     void writeSized(BodyPieces.Source value) throws IOException {

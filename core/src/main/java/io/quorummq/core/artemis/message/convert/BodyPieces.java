@@ -2,8 +2,10 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -28,6 +30,14 @@ final class BodyPieces extends OutputStream {
         return body;
     }
 
+    static BodyPieces encode(BodyEncoder.Content content) throws IOException {
+        return of(out -> BodyEncoder.encode(out, content));
+    }
+
+    DataInputStream open() {
+        return new DataInputStream(new ByteBufInputStream(bufferBetween(new byte[0], new byte[0])));
+    }
+
     @Override
     public void write(int value) {
         write(new byte[] {(byte) value}, 0, 1);
@@ -45,8 +55,12 @@ final class BodyPieces extends OutputStream {
 
     /** Puts the marker and the present size before the content. */
     BodyPieces withSizePrefix(byte... marker) {
+        return withPrefix(size, marker);
+    }
+
+    BodyPieces withPrefix(int number, byte... marker) {
         var prefix =
-                ByteBuffer.allocate(marker.length + Integer.BYTES).put(marker).putInt(size);
+                ByteBuffer.allocate(marker.length + Integer.BYTES).put(marker).putInt(number);
         pieces.add(0, prefix.array());
         size += prefix.capacity();
         return this;

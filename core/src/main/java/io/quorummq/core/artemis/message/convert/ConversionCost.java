@@ -35,7 +35,7 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
         return StoredBody.unreadBytes(message) >= LARGE_BYTES_MIN;
     }
 
-    /** Returns the cost of a delivery. The first call for a large message and a protocol reads the start of its file. */
+    /** Returns the cost of a delivery. The first call for a large message and a protocol reads the start of its file, or its values. */
     public static ConversionCost of(MessageReference ref, ServerConsumer consumer) {
         var message = ref.getMessage();
         if (!isLarge(message)) {
@@ -58,14 +58,21 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
 
     private static ConversionCost measure(Message message, WireFormat format) {
         var bytes = StoredBody.unreadBytes(message);
-        var counted = message instanceof AMQPMessage amqp
-                ? LargeAmqpBody.of(amqp).map(any -> bytes)
+        var inTwoSteps = new ConversionCost(2 * COPIES_IN_PIECES * bytes, bytes);
+        var inPieces = message instanceof AMQPMessage amqp
+                ? LargeAmqpBody.of(amqp, format).map(body -> body.hasValues() ? inTwoSteps : inOneStep(bytes, false))
                 : LargeCoreBody.of(message.toCore(), format)
-                        .map(body -> body.hasText() ? bytes / Character.BYTES : bytes);
+                        .map(body -> body.hasValues() && format == WireFormat.AMQP
+                                ? inTwoSteps
+                                : inOneStep(bytes, body.hasText()));
         // Decoding takes the most where text doubles or values become JSON.
         var weight = message instanceof AMQPMessage || format == WireFormat.STOMP || format == WireFormat.MQTT ? 3 : 2;
-        return counted.map(size -> new ConversionCost(COPIES_IN_PIECES * bytes, size))
-                .orElseGet(() -> new ConversionCost(COPIES_WHEN_DECODED * bytes + valueBytes(bytes), weight * bytes));
+        return inPieces.orElseGet(
+                () -> new ConversionCost(COPIES_WHEN_DECODED * bytes + valueBytes(bytes), weight * bytes));
+    }
+
+    private static ConversionCost inOneStep(long bytes, boolean isCoreText) {
+        return new ConversionCost(COPIES_IN_PIECES * bytes, isCoreText ? bytes / Character.BYTES : bytes);
     }
 
     /** Returns the memory for decoding a body as a whole. */

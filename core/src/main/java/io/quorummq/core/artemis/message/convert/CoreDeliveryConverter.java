@@ -62,16 +62,19 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         if (large.isPresent()) {
             return PreparedMessage.of(large.get().head(), large.get().convert(), format);
         }
+        // The protocol handlers skip a message whose file they fail to read, and a later acknowledgement would delete
+        // it.
+        var loaded = message.isLargeMessage() && format != WireFormat.CORE ? CoreMessageCopier.of(message) : message;
         var type = message.getType();
         if (format == WireFormat.OPENWIRE
                 && (type == Message.MAP_TYPE || type == Message.STREAM_TYPE || type == Message.OBJECT_TYPE)) {
-            CoreEncodingValidator.checkBody(type, message.getDataBuffer());
+            CoreEncodingValidator.checkBody(type, loaded.getDataBuffer());
         }
-        return message;
+        return loaded;
     }
 
     private ICoreMessage ofAmqp(AMQPMessage message, WireFormat format) throws ConversionException, IOException {
-        var large = LargeAmqpBody.of(message);
+        var large = LargeAmqpBody.of(message, format);
         if (large.isEmpty()) {
             return converted(message, BodySections.withFooter(message));
         }

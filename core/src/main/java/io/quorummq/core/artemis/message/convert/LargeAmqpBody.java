@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.memory.ConversionMemory;
 import java.io.DataInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -10,10 +11,12 @@ import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.apache.qpid.proton.amqp.messaging.Data;
 import org.apache.qpid.proton.amqp.messaging.Section;
@@ -21,10 +24,11 @@ import org.apache.qpid.proton.codec.EncodingCodes;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The body of a large AMQP message that is a string or bytes, which can be converted without decoding it as a whole. */
+/** The body of a large AMQP message that can be converted in pieces: a string, bytes, or a map or list of JMS types. */
 final class LargeAmqpBody {
     private static final int HEADER = 0x70;
     private static final int DATA = 0x75;
+    private static final int SEQUENCE = 0x76;
     private static final int VALUE = 0x77;
     private static final int FOOTER = 0x78;
     private static final int SECTIONS_MAX = 10_000;
@@ -33,16 +37,25 @@ final class LargeAmqpBody {
     private final Message message;
     private final List<Range> parts = new ArrayList<>();
     private Range footer = new Range(0, 0);
-    private boolean isValue;
-    private boolean isString;
+    private long bodySection = DATA;
+    private byte encoding;
     private long position;
 
     private LargeAmqpBody(Message message) {
         this.message = message;
     }
 
-    /** Finds the body in the message's file. Returns empty for a small body, and for any other type or encoding. */
+    /** Finds a string or bytes in the message's file. Returns empty for a small body, and for any other type or encoding. */
     static Optional<LargeAmqpBody> of(AMQPMessage message) {
+        return find(message).filter(body -> !body.hasValues());
+    }
+
+    /** Also finds a map or list that this protocol can get in pieces, which takes reading it. */
+    static Optional<LargeAmqpBody> of(AMQPMessage message, WireFormat format) {
+        return find(message).filter(body -> !body.hasValues() || (format.hasValues() && body.hasOnlyJmsTypes()));
+    }
+
+    private static Optional<LargeAmqpBody> find(AMQPMessage message) {
         if (!ConversionCost.isLarge(message)) {
             return Optional.empty();
         }
@@ -91,11 +104,38 @@ final class LargeAmqpBody {
     }
 
     private boolean addPart(long section, byte type, Range content) {
-        var isInOrder = section == VALUE ? parts.isEmpty() : section == DATA && !isValue;
-        isValue = section == VALUE;
-        isString = isValue && type == EncodingCodes.STR32;
+        var isInOrder = parts.isEmpty() || (section == DATA && bodySection == DATA);
+        bodySection = section;
+        encoding = type;
         parts.add(content);
-        return isInOrder && (isString || type == EncodingCodes.VBIN8 || type == EncodingCodes.VBIN32);
+        return isInOrder
+                && switch (type) {
+                    case EncodingCodes.VBIN8, EncodingCodes.VBIN32 -> section == VALUE || section == DATA;
+                    case EncodingCodes.LIST32 -> section == VALUE || section == SEQUENCE;
+                    case EncodingCodes.STR32, EncodingCodes.MAP32 -> section == VALUE;
+                    default -> false;
+                };
+    }
+
+    boolean hasValues() {
+        return encoding == EncodingCodes.MAP32 || encoding == EncodingCodes.LIST32;
+    }
+
+    private boolean hasOnlyJmsTypes() {
+        try {
+            // A body that no consumer can get is not read.
+            return parts.get(0).length() <= ConversionMemory.ofThisProcess().bytesMax()
+                    && BodyEncoder.measure(this::writeValues).size() > 0;
+        } catch (IOException otherType) {
+            return false;
+        }
+    }
+
+    private void writeValues(BodyEncoder out) throws IOException {
+        try (var in = StoredBody.open(message)) {
+            in.skipNBytes(parts.get(0).start());
+            new AmqpValues(in, out).toOpenWire(encoding == EncodingCodes.MAP32);
+        }
     }
 
     private long number(DataInputStream in, int bytes) throws IOException {
@@ -110,8 +150,16 @@ final class LargeAmqpBody {
     /** Returns a tiny body to which Artemis gives the same message type as to this one, followed by the footer. */
     List<Section> placeholder() throws IOException {
         var sections = new ArrayList<Section>();
-        if (isValue) {
-            sections.add(new AmqpValue(isString ? "" : new Binary(new byte[0])));
+        if (bodySection == SEQUENCE) {
+            sections.add(new AmqpSequence(List.of()));
+        } else if (bodySection == VALUE) {
+            sections.add(new AmqpValue(
+                    switch (encoding) {
+                        case EncodingCodes.STR32 -> "";
+                        case EncodingCodes.MAP32 -> Map.of();
+                        case EncodingCodes.LIST32 -> List.of();
+                        default -> new Binary(new byte[0]);
+                    }));
         } else {
             sections.add(new Data(new Binary(isUtf8() ? new byte[0] : new byte[] {-1})));
         }
@@ -136,6 +184,12 @@ final class LargeAmqpBody {
 
     /** Returns the body as a consumer gets it in a message of this core type. */
     BodyPieces convert(byte type, WireFormat format) throws IOException {
+        if (hasValues()) {
+            var values = BodyPieces.encode(this::writeValues);
+            return format == WireFormat.OPENWIRE
+                    ? values
+                    : BodyPieces.encode(out -> new OpenWireValues(values.open(), out).toCore(type));
+        }
         return format.withPrefix(
                 type, BodyPieces.of(out -> writeTo(out, type == Message.TEXT_TYPE ? format.text() : null)));
     }

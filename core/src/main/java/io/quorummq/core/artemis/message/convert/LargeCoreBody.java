@@ -29,7 +29,7 @@ record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
         return switch (message.getType()) {
             case Message.BYTES_TYPE -> bytes;
             case Message.TEXT_TYPE, Message.OBJECT_TYPE -> typed.filter(LargeCoreBody::isOneValue);
-            case Message.MAP_TYPE, Message.STREAM_TYPE -> typed.filter(any -> format == WireFormat.OPENWIRE);
+            case Message.MAP_TYPE, Message.STREAM_TYPE -> typed.filter(any -> format.hasValues());
             // Clients of the core API send text and bytes without a type.
             case Message.DEFAULT_TYPE ->
                 text.filter(body -> format != WireFormat.OPENWIRE && body.isOneValue())
@@ -64,6 +64,10 @@ record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
         return type != Message.BYTES_TYPE && type != Message.OBJECT_TYPE;
     }
 
+    boolean hasValues() {
+        return type == Message.MAP_TYPE || type == Message.STREAM_TYPE;
+    }
+
     /** Returns a copy of the message with an empty body of the same kind. */
     ICoreMessage head() {
         var head = CoreMessageCopier.withoutBody(message);
@@ -73,13 +77,16 @@ record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
             body.writeNullableSimpleString(SimpleString.of(""));
         } else if (type == Message.OBJECT_TYPE) {
             body.writeInt(0);
+        } else if (type == Message.MAP_TYPE && format == WireFormat.AMQP) {
+            body.writeByte(DataConstants.NULL);
         }
         return head;
     }
 
     BodyPieces convert() throws IOException {
-        if (type == Message.MAP_TYPE || type == Message.STREAM_TYPE) {
-            return BodyPieces.of(out -> BodyEncoder.encode(out, this::writeValues));
+        if (hasValues()) {
+            var values = BodyPieces.encode(this::writeValues);
+            return format == WireFormat.AMQP ? AmqpValues.fromOpenWire(values, type == Message.MAP_TYPE) : values;
         }
         return format.withPrefix(type, BodyPieces.of(this::writeContent));
     }

@@ -25,16 +25,19 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
 
     private static final int[] WIDTHS = {0, 1, 1, 2, 2, 4, 8, 8, 4};
     private static final int NULL = 0;
-    private static final int STRING = 9;
-    private static final int BYTES = 10;
+    static final int STRING = 9;
+    static final int BYTES = 10;
     private static final int BIG_STRING = 13;
-    private static final int KEY_BYTES_MAX = 128 << 10;
 
     /** A core stream holds shorter strings as characters. */
     private static final int UTF_CHARACTERS_MIN = 9;
 
     /** A core stream holds longer strings as a map does. */
     private static final int UTF_CHARACTERS_MAX = 0xffe;
+
+    static int widthOf(int code) {
+        return WIDTHS[code];
+    }
 
     void toCore(byte type) throws IOException {
         if (type == Message.STREAM_TYPE) {
@@ -62,7 +65,7 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
             out.writeByte(DataConstants.STRING);
             textToCore(code == STRING ? in.readUnsignedShort() : in.readInt(), isStream);
         } else if (code == BYTES) {
-            copyBytes(DataConstants.BYTES);
+            out.writeBinary(DataConstants.BYTES, in, in.readInt());
         } else {
             throw unsupported(code);
         }
@@ -77,7 +80,7 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
             out.writeSized(text -> TextEncoding.OPENWIRE.convert(in, length, TextEncoding.CORE, text));
             return;
         }
-        var text = shortText(TextEncoding.OPENWIRE, length);
+        var text = TextEncoding.OPENWIRE.readShort(in, length);
         var encoded = ActiveMQBuffers.dynamicBuffer(length);
         if (isStream) {
             encoded.writeNullableString(text);
@@ -97,7 +100,7 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
             var count = in.readByte() == DataConstants.NULL ? 0 : in.readInt();
             out.writeInt(count);
             for (var i = 0; i < count && out.size() <= bytesMax; i++) {
-                out.writeUTF(shortText(TextEncoding.CORE, in.readInt()));
+                out.writeUTF(TextEncoding.CORE.readShort(in, in.readInt()));
                 valueFromCore(in.readByte(), false);
             }
         }
@@ -112,11 +115,11 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
             out.writeByte(code);
             BodyEncoder.copy(in, WIDTHS[code], out);
         } else if (type == DataConstants.BYTES) {
-            copyBytes(BYTES);
+            out.writeBinary(BYTES, in, in.readInt());
         } else if (type != DataConstants.STRING) {
             throw unsupported(type);
         } else if (!isStream) {
-            textFromCore();
+            textFrom(TextEncoding.CORE, in.readInt());
         } else if (in.readByte() == DataConstants.NULL) {
             out.writeByte(NULL);
         } else {
@@ -126,7 +129,7 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
 
     private void streamTextFromCore(int characters) throws IOException {
         if (characters > UTF_CHARACTERS_MAX) {
-            textFromCore();
+            textFrom(TextEncoding.CORE, in.readInt());
             return;
         }
         var text = new StringBuilder(characters < UTF_CHARACTERS_MIN ? "" : in.readUTF());
@@ -137,34 +140,17 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
         out.writeUTF(text.toString());
     }
 
-    private void textFromCore() throws IOException {
-        var length = in.readInt();
+    void textFrom(TextEncoding source, int length) throws IOException {
         if (length > TextEncoding.PIECE_BYTES) {
             out.writeByte(BIG_STRING);
-            out.writeSized(text -> TextEncoding.CORE.convert(in, length, TextEncoding.OPENWIRE, text));
+            out.writeSized(text -> source.convert(in, length, TextEncoding.OPENWIRE, text));
         } else {
             out.writeByte(STRING);
-            out.writeUTF(shortText(TextEncoding.CORE, length));
+            out.writeUTF(source.readShort(in, length));
         }
     }
 
-    private String shortText(TextEncoding encoding, int length) throws IOException {
-        if (length < 0 || length > KEY_BYTES_MAX) {
-            throw new IOException("a string in the body has " + length + " bytes; allowed: 0 to " + KEY_BYTES_MAX);
-        }
-        var bytes = new byte[length];
-        in.readFully(bytes);
-        return encoding.decode(bytes, length);
-    }
-
-    private void copyBytes(int code) throws IOException {
-        var length = in.readInt();
-        out.writeByte(code);
-        out.writeInt(length);
-        BodyEncoder.copy(in, length, out);
-    }
-
-    private static IOException unsupported(int code) {
+    static IOException unsupported(int code) {
         return new IOException("a value in the body has the type " + code + "; allowed: primitives, strings and bytes");
     }
 }

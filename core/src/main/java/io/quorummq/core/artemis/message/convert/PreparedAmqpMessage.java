@@ -2,11 +2,15 @@
 package io.quorummq.core.artemis.message.convert;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.CompositeReadableBuffer;
 import org.apache.qpid.proton.codec.EncodingCodes;
 import org.apache.qpid.proton.codec.ReadableBuffer;
@@ -15,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** A converted message whose large body stays in pieces. */
 final class PreparedAmqpMessage extends AMQPStandardMessage {
     private static final int DESCRIPTOR_BYTES = 3;
-    private static final int EMPTY_VALUE_BYTES = 2;
 
     private final AMQPMessage head;
     private final BodyPieces body;
@@ -27,21 +30,29 @@ final class PreparedAmqpMessage extends AMQPStandardMessage {
         setMessageID(head.getMessageID());
     }
 
-    /** Replaces the empty string or binary that is the body of the head. */
+    /** Replaces the empty string, binary, map or list that is the body of the head. */
     static AMQPMessage of(AMQPMessage head, BodyPieces content) {
-        var isString = head.getBody() instanceof AmqpValue value && value.getValue() instanceof String;
-        return new PreparedAmqpMessage(
-                head, content.withSizePrefix(isString ? EncodingCodes.STR32 : EncodingCodes.VBIN32));
+        return new PreparedAmqpMessage(head, content.withSizePrefix(encodingOf(head.getBody())));
+    }
+
+    private static byte encodingOf(Section body) {
+        var value = body instanceof AmqpValue section ? section.getValue() : body;
+        if (value instanceof Map) {
+            return EncodingCodes.MAP32;
+        }
+        if (value instanceof List || value instanceof AmqpSequence) {
+            return EncodingCodes.LIST32;
+        }
+        return value instanceof String ? EncodingCodes.STR32 : EncodingCodes.VBIN32;
     }
 
     private static ReadableBuffer joined(AMQPMessage head, ReadableBuffer sections, BodyPieces body) {
         var encoded = AmqpMessageCopy.bytes(sections);
         var scanned = new AMQPStandardMessage(head.getMessageFormat(), encoded, null);
         var start = AMQPMessageBrokerAccessor.getRemainingBodyPosition(scanned) + DESCRIPTOR_BYTES;
+        var end = start + (encoded[start] == EncodingCodes.LIST0 ? 1 : 2 + encoded[start + 1]);
         var whole = new CompositeReadableBuffer();
-        body.between(
-                        Arrays.copyOf(encoded, start),
-                        Arrays.copyOfRange(encoded, start + EMPTY_VALUE_BYTES, encoded.length))
+        body.between(Arrays.copyOf(encoded, start), Arrays.copyOfRange(encoded, end, encoded.length))
                 .forEach(whole::append);
         return whole;
     }

@@ -61,6 +61,14 @@ enum TextEncoding {
             new DataOutputStream(sized).writeUTF(text);
             return Arrays.copyOfRange(sized.toByteArray(), Short.BYTES, sized.size());
         }
+
+        /** Each half of a surrogate pair has three bytes of its own. */
+        @Override
+        int lastBoundary(byte[] piece) {
+            var at = super.lastBoundary(piece);
+            var isPairCut = piece[at - 3] == (byte) 0xed && (piece[at - 2] & 0xf0) == 0xa0;
+            return isPairCut ? at - 3 : at;
+        }
     },
     /** Java's characters, with the low byte first. */
     CORE {
@@ -88,6 +96,7 @@ enum TextEncoding {
     static final int PIECE_BYTES = 16 << 10;
 
     private static final int CHARACTER_BYTES_MAX = 4;
+    private static final int KEY_BYTES_MAX = 128 << 10;
 
     abstract String decode(byte[] bytes, int length) throws IOException;
 
@@ -101,6 +110,16 @@ enum TextEncoding {
             }
         }
         return piece.length;
+    }
+
+    /** Reads a key or another short text as a whole. */
+    String readShort(DataInputStream in, int length) throws IOException {
+        if (length < 0 || length > KEY_BYTES_MAX) {
+            throw new IOException("a string in the body has " + length + " bytes; allowed: 0 to " + KEY_BYTES_MAX);
+        }
+        var bytes = new byte[length];
+        in.readFully(bytes);
+        return decode(bytes, length);
     }
 
     /** Converts a text of this many bytes. */

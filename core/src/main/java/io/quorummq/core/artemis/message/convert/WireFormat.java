@@ -34,6 +34,11 @@ enum WireFormat {
         return text;
     }
 
+    /** Returns whether the protocol has maps and lists of its own. The others get JSON. */
+    boolean hasValues() {
+        return text != TextEncoding.UTF8;
+    }
+
     /** Adds what precedes the content in a message of this core type. */
     BodyPieces withPrefix(byte type, BodyPieces content) {
         if (type == Message.TEXT_TYPE && this == CORE) {

@@ -9,7 +9,9 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -19,6 +21,8 @@ import org.apache.activemq.artemis.core.persistence.impl.nullpm.NullStorageManag
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.apache.activemq.artemis.utils.collections.TypedProperties;
+import org.apache.qpid.proton.amqp.Binary;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.junit.jupiter.api.Test;
@@ -43,6 +47,27 @@ final class AmqpDeliveryConverterTest {
         assertThat(textOf(converted)).isEqualTo(pairs + "\ufffd".repeat(80_000));
         assertThat(converted.getStringProperty("color")).isEqualTo("red");
         assertThat(converted.getMessageID()).isEqualTo(stored.getMessageID());
+    }
+
+    @Test
+    void mapIsConvertedInPiecesAndKeepsItsFooter() throws Exception {
+        var expected = new HashMap<String, Object>(
+                Map.of("text", "a\0\ud83d\ude00中".repeat(90_000), "yes", true, "c", 'é', "n", -1L));
+        expected.put("none", null);
+        var values = new TypedProperties();
+        expected.forEach((key, value) -> TypedProperties.setObjectProperty(SimpleString.of(key), value, values));
+        values.putBytesProperty(SimpleString.of("bytes"), new byte[] {1, 2});
+        expected.put("bytes", new Binary(new byte[] {1, 2}));
+        var body = ActiveMQBuffers.fixedBuffer(values.getEncodeSize());
+        values.encode(body.byteBuf());
+        var stored = large(Message.MAP_TYPE, body);
+        stored.putStringProperty("JMS_AMQP_FT_signature", "signed");
+
+        var converted = convert(stored);
+
+        assertThat(converted).isInstanceOf(PreparedAmqpMessage.class);
+        assertThat(expected.equals(textOf(converted))).isTrue();
+        assertThat((Object) converted.getFooter().getValue()).isEqualTo(Map.of(Symbol.valueOf("signature"), "signed"));
     }
 
     @Test
@@ -98,9 +123,13 @@ final class AmqpDeliveryConverterTest {
     private LargeServerMessageImpl large(String text) throws Exception {
         var body = ActiveMQBuffers.fixedBuffer(5 + 2 * text.length());
         body.writeNullableSimpleString(SimpleString.of(text));
+        return large(Message.TEXT_TYPE, body);
+    }
+
+    private LargeServerMessageImpl large(byte type, ActiveMQBuffer body) throws Exception {
         Files.write(directory.resolve("7.msg"), body.byteBuf().array());
         var file = new NIOSequentialFileFactory(directory.toFile(), 1).createSequentialFile("7.msg");
-        return new LargeServerMessageImpl(Message.TEXT_TYPE, 7, new NullStorageManager(), file);
+        return new LargeServerMessageImpl(type, 7, new NullStorageManager(), file);
     }
 
     private static AMQPMessage convert(Message stored) throws Exception {

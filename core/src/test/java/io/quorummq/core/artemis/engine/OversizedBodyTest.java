@@ -3,7 +3,9 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.BytesMessage;
@@ -12,6 +14,10 @@ import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +100,42 @@ final class OversizedBodyTest {
             assertThat(engine.receiveFrom(QUEUE, 1, Duration.ofSeconds(10)))
                     .extracting(Delivery::body)
                     .containsExactly("last");
+        }
+    }
+
+    @Test
+    void stoppedConsumersPauseBetweenTheirTurnsAndFreeTheirMemory() throws Exception {
+        var offers = new AtomicInteger();
+        engine.engine().server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
+            @Override
+            public boolean canAccept(ServerConsumer consumer, MessageReference ref) {
+                offers.incrementAndGet();
+                return true;
+            }
+        });
+        var memory = ConversionMemory.ofThisProcess();
+        // Leaves room for one conversion.
+        try (var others = memory.reserve(memory.bytesMax() - 1_000_000);
+                var consumers = engine.core();
+                var producer = engine.amqp()) {
+            await().until(others::isHeld);
+            consumers.stop();
+            var session = consumers.createSession();
+            session.createConsumer(session.createQueue(QUEUE));
+            session.createConsumer(session.createQueue(QUEUE));
+            var sending = producer.createSession();
+            var start = System.nanoTime();
+
+            send(sending, sending.createTextMessage("x".repeat(400_000)));
+
+            await().during(Duration.ofMillis(500))
+                    .until(() -> offers.get()
+                            < 50 + Duration.ofNanos(System.nanoTime() - start).toMillis() / 2);
+            consumers.start();
+            await().until(() -> engine.engine().server().locateQueue(QUEUE).getDeliveringCount() == 1);
+        }
+        try (var all = memory.reserve(memory.bytesMax())) {
+            await().until(all::isHeld);
         }
     }
 

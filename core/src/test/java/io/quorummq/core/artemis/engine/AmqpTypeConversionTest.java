@@ -263,16 +263,9 @@ class AmqpTypeConversionTest {
                 .containsExactly("19.99", "[-5,18446744073709551615]", "[1,2]", "1.5", ID.toString());
     }
 
-    /**
-     * Sends a message whose application properties have an invalid type code. Artemis stores them without decoding
-     * them.
-     */
+    /** Sends a message whose body has an unknown format code. */
     private void sendBroken(String queue) throws Exception {
-        sendRaw(
-                queue,
-                HEADER,
-                new byte[] {0, 0x53, 0x74, (byte) 0xc1, 5, 2, (byte) 0xa1, 1, 'k', (byte) 0xfe},
-                new byte[] {0, 0x53, 0x77, (byte) 0xa1, 2, 'n', 'o'});
+        sendRaw(queue, HEADER, new byte[] {0, 0x53, 0x77, (byte) 0xfe});
     }
 
     private void sendRaw(String queue, byte[]... sections) throws Exception {
@@ -308,7 +301,7 @@ class AmqpTypeConversionTest {
                 .createQueue(QueueConfiguration.of("latest")
                         .setRoutingType(RoutingType.ANYCAST)
                         .setLastValue(true));
-        sendRaw("latest", HEADER, new byte[] {0, 0x53, 0x77, (byte) 0xfe});
+        sendBroken("latest");
         send("latest", text("behind"));
 
         assertThat(texts(received("latest", 1))).containsExactly("behind");

@@ -82,31 +82,12 @@ private static final Duration BRIEFLY = Duration.ofSeconds(5);
                     var bytes = round > 0 && own.oneIn(600) ? JOURNAL_FILE_BYTES - 1000 + own.below(1500) : own.size();
                     return Stream.generate(() -> new SpecimenGenerator(own, sender)
                                     .message(number, bytes, steps.contains(Step.DELAY) ? 1 + own.below(3000) : 0))
-                            .filter(message -> !isDestroyedByRelease(message))
+                            .filter(message -> !ReleaseFaults.destroy(release, message))
                             .findFirst()
                             .orElseThrow();
                 })
                 .toList());
     }
-
-    /** Up to 0.4.0, a compressed OpenWire stream is stored corrupt, and any client can mark a plain body as compressed. */
-    private boolean isDestroyedByRelease(Specimen message) {
-        var isStream = message.sender() == Wire.OPENWIRE && message.isCompressed() && message.content().body() instanceof List;
-var isMarked = message.content().properties().keySet().stream().anyMatch(name -> name.startsWith("_AMQ"));
-// Before 0.4.0, not every copy of a message without the durable flag is stored.
-var isVolatile = release != ReleaseFixtures.V0_4_0 && !message.isDurable();
-return isStoredWithOldFaults() && (isStream || isMarked || isVolatile);
-    }
-
-    /** Up to 0.4.0, encoding an AMQP message again overwrites {@code to} and cuts a char to 16 bits. No upgrade can undo that. */
-private boolean isChangedByRelease(String part, @Nullable Object sent) {
-var isEncodedAgain = part.startsWith(Content.PROPERTY) || part.startsWith("message-annotations");
-return isStoredWithOldFaults() && (part.equals("to") || (isEncodedAgain && String.valueOf(sent).contains("char:0x")));
-}
-
-private boolean isStoredWithOldFaults() {
-return release != null && release.compareTo(ReleaseFixtures.V0_4_0) <= 0;
-}
 
 /** Returns the report of all failures, or an empty string. */
     String run(Path directory) throws Exception {
@@ -291,7 +272,7 @@ return;
         for (var name : new Oracle(message, route).differences(delivery)) {
             var sent = message.content().parts().get(name);
             var got = delivery.parts().get(name);
-if (isChangedByRelease(name, sent)) {
+if (ReleaseFaults.change(release, name, sent)) {
 continue;
 }
             fail(

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
+import io.quorummq.core.artemis.message.MessageEncoding;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.delay.DelayDestinations.Destination;
 import io.quorummq.core.artemis.queue.delay.DeliveryPlanner.DeliveryPlan;
@@ -254,6 +256,11 @@ final class DelayedMessageMover {
         }
         var copy = copyOf(original);
         DelayTicket.detachFrom(copy);
+if (copy instanceof AMQPLargeMessage && copy.getScheduledDeliveryTime() > ticket.due()) {
+// A divert before release 0.4.0 has left the delay relative, so it would start again in every copy.
+copy.setScheduledDeliveryTime(ticket.due());
+MessageEncoding.update(copy);
+}
         destinations.setVisibleId(copy, copy.getMessageID(), ticket.shownId());
         route(copy, to.stream().map(Destination::queue).toList(), tx);
         to.forEach(destination -> destination.arriving(tx));

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.content;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.credential.Credential;
@@ -9,6 +8,7 @@ import io.quorummq.model.Client.RejectedException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class AmqpLink implements Link {
     private final Connection connection;
     private final Map<String, Sender> senders = new HashMap<>();
     private @Nullable Receiver receiver;
-private Duration confirmationMax = PATIENCE;
+    private Duration confirmationMax = PATIENCE;
 
     AmqpLink(InetSocketAddress endpoint, Credential login) throws ClientException {
         var millis = PATIENCE.toMillis();
@@ -47,10 +47,10 @@ private Duration confirmationMax = PATIENCE;
     }
 
     void awaitConfirmationsFor(Duration time) {
-confirmationMax = time;
-}
+        confirmationMax = time;
+    }
 
-@Override
+    @Override
     public void send(String queue, Specimen message) throws Exception {
         if (!senders.containsKey(queue)) {
             senders.put(queue, connection.openSender(queue).openFuture().get());

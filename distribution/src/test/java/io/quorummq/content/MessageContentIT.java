@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.content;
 
-import io.quorummq.testing.LongGroup;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import io.quorummq.upgrade.ReleaseFixtures;
 import java.nio.file.Path;

@@ -1,36 +1,43 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.content;
 
+import io.quorummq.upgrade.ReleaseFixtures;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import io.quorummq.content.AmqpDecoder.Symbol;
-import io.quorummq.upgrade.ReleaseFixtures;
+
 /** The damage that earlier releases do before they store a message, which no upgrade can undo. Null is the current build. */
 final class ReleaseFaults {
-/** Proton cuts a char to 16 bits, and rewrites a value whose descriptor is one of the protocol's own. */
-private static final Pattern REWRITTEN = Pattern.compile("char:0x|descriptor=(Symbol.text=amqp:|ulong:0x[1-7].,)");
+    /** Proton cuts a char to 16 bits, and rewrites a value whose descriptor is one of the protocol's own. */
+    private static final Pattern REWRITTEN = Pattern.compile("char:0x|descriptor=(Symbol.text=amqp:|ulong:0x[1-7].,)");
 
-private ReleaseFaults() {}
+    private ReleaseFaults() {}
 
-/** Returns whether the release may lose or corrupt the whole message. */
-static boolean destroy(@Nullable ReleaseFixtures release, Specimen message) {
-var content = message.content();
-var isCompressedStream = message.sender() == Wire.OPENWIRE && message.isCompressed() && content.body() instanceof List;
-var isMarkedAsCompressed = content.properties().keySet().stream().anyMatch(name -> name.startsWith("_AMQ"));
-var mayNotBeStored = !message.isDurable() && (message.sender() == Wire.AMQP || isUpTo(ReleaseFixtures.V0_3_0, release));
-var takesAddressFromTo = message.delayMillis() > 0 && message.encoded().limit() > Oracle.LARGE_BYTES && content.parts().containsKey("to");
-return (isUpTo(ReleaseFixtures.V0_4_0, release) && (isCompressedStream || isMarkedAsCompressed || mayNotBeStored))
-|| (isUpTo(ReleaseFixtures.V0_3_0, release) && takesAddressFromTo);
-}
+    /** Returns whether the release may lose or corrupt the whole message. */
+    static boolean destroy(@Nullable ReleaseFixtures release, Specimen message) {
+        var content = message.content();
+        var isCompressedStream =
+                message.sender() == Wire.OPENWIRE && message.isCompressed() && content.body() instanceof List;
+        var isMarkedAsCompressed = content.properties().keySet().stream().anyMatch(name -> name.startsWith("_AMQ"));
+        var mayNotBeStored =
+                !message.isDurable() && (message.sender() == Wire.AMQP || isUpTo(ReleaseFixtures.V0_3_0, release));
+        var takesAddressFromTo = message.delayMillis() > 0
+                && message.encoded().limit() > Oracle.LARGE_BYTES
+                && content.parts().containsKey("to");
+        return (isUpTo(ReleaseFixtures.V0_4_0, release)
+                        && (isCompressedStream || isMarkedAsCompressed || mayNotBeStored))
+                || (isUpTo(ReleaseFixtures.V0_3_0, release) && takesAddressFromTo);
+    }
 
-/** Returns whether the release may change a part when it encodes an AMQP message again. */
-static boolean change(@Nullable ReleaseFixtures release, String part, @Nullable Object sent) {
-var isEntry = part.startsWith(Content.PROPERTY) || part.startsWith("message-annotations");
-return isUpTo(ReleaseFixtures.V0_4_0, release) && (part.equals("to") || (isEntry && REWRITTEN.matcher(String.valueOf(sent)).find()));
-}
+    /** Returns whether the release may change a part when it encodes an AMQP message again. */
+    static boolean change(@Nullable ReleaseFixtures release, String part, @Nullable Object sent) {
+        var isEntry = part.startsWith(Content.PROPERTY) || part.startsWith("message-annotations");
+        return isUpTo(ReleaseFixtures.V0_4_0, release)
+                && (part.equals("to")
+                        || (isEntry && REWRITTEN.matcher(String.valueOf(sent)).find()));
+    }
 
-private static boolean isUpTo(ReleaseFixtures last, @Nullable ReleaseFixtures release) {
-return release != null && release.compareTo(last) <= 0;
-}
+    private static boolean isUpTo(ReleaseFixtures last, @Nullable ReleaseFixtures release) {
+        return release != null && release.compareTo(last) <= 0;
+    }
 }

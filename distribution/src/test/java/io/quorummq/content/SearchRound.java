@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -37,8 +38,11 @@ final class SearchRound {
     private static final int JOURNAL_FILE_BYTES = 10 << 20;
     private static final int CONNECTIONS_MAX = 4;
 
-/** The wait for something whose absence is no failure. */
-private static final Duration BRIEFLY = Duration.ofSeconds(5);
+    /** Has room for values with 1,000 levels. */
+    private static final int STACK_BYTES = 16 << 20;
+
+    /** The wait for something whose absence is no failure. */
+    private static final Duration BRIEFLY = Duration.ofSeconds(5);
 
     private final long seed;
     private final int round;
@@ -54,7 +58,7 @@ private static final Duration BRIEFLY = Duration.ofSeconds(5);
      *
      * @param release the release that stores the messages, or null for the current build
      */
-    SearchRound(long seed, int round, int batchSize, @Nullable ReleaseFixtures release) {
+    SearchRound(long seed, int round, int batchSize, @Nullable ReleaseFixtures release) throws Exception {
         this.seed = seed;
         this.round = round;
         this.release = release;
@@ -71,11 +75,11 @@ private static final Duration BRIEFLY = Duration.ofSeconds(5);
         }
     }
 
-    private void addBatch(Choices choose, Set<Step> steps, int size) {
+    private void addBatch(Choices choose, Set<Step> steps, int size) throws Exception {
         for (var receiver : Wire.values()) {
             confirmed.put(new Route(batches.size(), steps, receiver), new TreeSet<>());
         }
-        batches.add(IntStream.range(0, size)
+        var generation = new FutureTask<>(() -> IntStream.range(0, size)
                 .mapToObj(number -> {
                     var own = new Choices(choose.random().split());
                     var sender = number == 0 || own.oneIn(2) ? Wire.AMQP : senders.get(own.below(senders.size()));
@@ -87,9 +91,11 @@ private static final Duration BRIEFLY = Duration.ofSeconds(5);
                             .orElseThrow();
                 })
                 .toList());
+        new Thread(null, generation, "generator", STACK_BYTES).start();
+        batches.add(generation.get());
     }
 
-/** Returns the report of all failures, or an empty string. */
+    /** Returns the report of all failures, or an empty string. */
     String run(Path directory) throws Exception {
         var name = "content-" + (release == null ? round : release);
         var logs = Path.of("target", "failed-clusters", name).toAbsolutePath();
@@ -151,10 +157,10 @@ private static final Duration BRIEFLY = Duration.ofSeconds(5);
                     links.put(key, node.connect(message.sender(), message.isCompressed()));
                 }
                 if (release != null && links.get(key) instanceof AmqpLink link) {
-// Early releases never respond to some messages, which then may or may not arrive.
-link.awaitConfirmationsFor(BRIEFLY);
-}
-var number = message.content().number();
+                    // Early releases never respond to some messages, which then may or may not arrive.
+                    link.awaitConfirmationsFor(BRIEFLY);
+                }
+                var number = message.content().number();
                 try {
                     for (var route : routes) {
                         links.get(key).send(route.first(), message);
@@ -168,7 +174,11 @@ var number = message.content().number();
                             message.toString());
                     close(links.remove(key));
                 } catch (Exception e) {
-                    (release == null ? failures : rejections).add(message.sender() + ": neither confirmed nor rejected", batch + "/" + number, e + " " + message);
+                    (release == null ? failures : rejections)
+                            .add(
+                                    message.sender() + ": neither confirmed nor rejected",
+                                    batch + "/" + number,
+                                    e + " " + message);
                     close(links.remove(key));
                 }
             }
@@ -188,7 +198,8 @@ var number = message.content().number();
     private void rejectHalf(SearchNode node, Route route) throws Exception {
         try (var link = (AmqpLink) node.connect(Wire.AMQP, false)) {
             var left = confirmed.get(route).size() / 2;
-            for (var end = Instant.now().plus(BRIEFLY); left > 0 && Instant.now().isBefore(end); ) {
+            for (var end = Instant.now().plus(BRIEFLY);
+                    left > 0 && Instant.now().isBefore(end); ) {
                 left -= link.reject(route.rejecting()) ? 1 : 0;
             }
         }
@@ -257,9 +268,9 @@ var number = message.content().number();
 
     private void check(Route route, Content delivery, Set<Integer> missing, boolean mayRepeat) {
         var number = delivery.number();
-if (release != null && !confirmed.get(route).contains(number)) {
-return;
-}
+        if (release != null && !confirmed.get(route).contains(number)) {
+            return;
+        }
         if (!missing.remove(number) && !(mayRepeat && confirmed.get(route).contains(number))) {
             fail(
                     confirmed.get(route).contains(number) ? "delivered twice" : "delivered although rejected",
@@ -272,9 +283,9 @@ return;
         for (var name : new Oracle(message, route).differences(delivery)) {
             var sent = message.content().parts().get(name);
             var got = delivery.parts().get(name);
-if (ReleaseFaults.change(release, name, sent)) {
-continue;
-}
+            if (ReleaseFaults.change(release, name, sent)) {
+                continue;
+            }
             fail(
                     "%s (%s) differs".formatted(name.split(" ", 2)[0], Content.typeOf(sent)),
                     route,
@@ -295,12 +306,12 @@ continue;
     private void inParallel(String phase, Stream<Route> routes, Function<Route, Work> work)
             throws InterruptedException {
         LOG.info("Round {} is {}", round, phase);
-        // The stack has room for the comparison of bodies with 1,000 levels.
+
         var threads = routes.map(route -> new Thread(
                         null,
                         () -> attempt(phase + " fails", route.toString(), work.apply(route)),
                         route.last(),
-                        16 << 20))
+                        STACK_BYTES))
                 .toList();
         threads.forEach(Thread::start);
         for (var thread : threads) {

@@ -5,7 +5,6 @@ import static org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport.CORE_
 
 import io.netty.util.ByteProcessor;
 import io.quorummq.core.artemis.message.MessageEncoding;
-import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

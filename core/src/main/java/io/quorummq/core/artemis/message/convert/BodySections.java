@@ -7,11 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.qpid.proton.amqp.messaging.Header;
-import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
-import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
-import org.apache.qpid.proton.amqp.messaging.Properties;
-import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
 import java.util.function.Function;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
@@ -20,17 +15,23 @@ import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
 import org.apache.qpid.proton.amqp.Binary;
 import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
 import org.apache.qpid.proton.amqp.messaging.Data;
+import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Footer;
+import org.apache.qpid.proton.amqp.messaging.Header;
+import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
+import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes all body sections of an AMQP message. Artemis itself reads only the first. */
 public final class BodySections {
-    private static final Set<Class<?>> AFTER_HEADER = Set.of(DeliveryAnnotations.class, MessageAnnotations.class, Properties.class, ApplicationProperties.class);
+    private static final Set<Class<?>> AFTER_HEADER =
+            Set.of(DeliveryAnnotations.class, MessageAnnotations.class, Properties.class, ApplicationProperties.class);
 
-private BodySections() {}
+    private BodySections() {}
 
     /**
      * Returns the body sections: either one value section, or any number of data or sequence sections.
@@ -64,30 +65,30 @@ private BodySections() {}
 
     private static List<Section> afterHead(ReadableBuffer encoded, boolean withFooter) {
         skipHead(encoded);
-return decoded(encoded, withFooter);
-}
+        return decoded(encoded, withFooter);
+    }
 
-/** Applies no limits to the sections before the body, because early releases have accepted them without. */
-private static void skipHead(ReadableBuffer encoded) {
-var decoder = TLSEncode.getDecoder();
-decoder.setBuffer(encoded);
-try {
-while (encoded.hasRemaining()) {
-var start = encoded.position();
-var section = decoder.readConstructor();
-if (section.getTypeClass() == Header.class) {
-section.readValue(); // Skipping would rely on its size, which some encoders get wrong.
-} else if (AFTER_HEADER.contains(section.getTypeClass())) {
-section.skipValue();
-} else {
-encoded.position(start);
-return;
-}
-}
-} finally {
-decoder.setBuffer(null);
-}
-}
+    /** Applies no limits to the sections before the body, because early releases have accepted them without. */
+    private static void skipHead(ReadableBuffer encoded) {
+        var decoder = TLSEncode.getDecoder();
+        decoder.setBuffer(encoded);
+        try {
+            while (encoded.hasRemaining()) {
+                var start = encoded.position();
+                var section = decoder.readConstructor();
+                if (section.getTypeClass() == Header.class) {
+                    section.readValue(); // Skipping would rely on its size, which some encoders get wrong.
+                } else if (AFTER_HEADER.contains(section.getTypeClass())) {
+                    section.skipValue();
+                } else {
+                    encoded.position(start);
+                    return;
+                }
+            }
+        } finally {
+            decoder.setBuffer(null);
+        }
+    }
 
     static List<Section> decoded(ReadableBuffer encoded, boolean withFooter) {
         AmqpEncodingValidator.checkBody(encoded);

@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.message.MessageEncoding;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.delay.DelayDestinations.Destination;
 import io.quorummq.core.artemis.queue.delay.DeliveryPlanner.DeliveryPlan;
@@ -28,6 +27,7 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -256,11 +256,11 @@ final class DelayedMessageMover {
         }
         var copy = copyOf(original);
         DelayTicket.detachFrom(copy);
-if (copy instanceof AMQPLargeMessage && copy.getScheduledDeliveryTime() > ticket.due()) {
-// A divert before release 0.4.0 has left the delay relative, so it would start again in every copy.
-copy.setScheduledDeliveryTime(ticket.due());
-MessageEncoding.update(copy);
-}
+        if (copy instanceof AMQPLargeMessage && copy.getScheduledDeliveryTime() > ticket.due()) {
+            // A divert before release 0.4.0 has left the delay relative, so it would start again in every copy.
+            copy.setScheduledDeliveryTime(ticket.due());
+            MessageEncoding.update(copy);
+        }
         destinations.setVisibleId(copy, copy.getMessageID(), ticket.shownId());
         route(copy, to.stream().map(Destination::queue).toList(), tx);
         to.forEach(destination -> destination.arriving(tx));

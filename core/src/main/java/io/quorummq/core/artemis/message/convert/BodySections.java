@@ -56,6 +56,9 @@ public final class BodySections {
         var encoded = message instanceof AMQPLargeMessage large ? large.getData() : message.getSendBuffer(1, null);
         try {
             return reader.apply(encoded);
+        } catch (StackOverflowError e) {
+            // An embedded broker has smaller stacks than a node.
+            throw new UnsafeEncodingException("the body is nested too deeply for the stack size of this JVM");
         } finally {
             if (encoded instanceof NettyReadable pooled) {
                 pooled.getByteBuf().release();

@@ -102,22 +102,6 @@ public final class AmqpEncodingValidator {
         }
     }
 
-    /**
-     * Advances to the body of a stored message, whose header sections may have been written by a release with different
-     * limits. If there is no body, the position is unchanged.
-     */
-    public static void skipHead(ReadableBuffer message) {
-        var head = new AmqpEncodingValidator(message, "the annotations or properties", BODY_DEPTH_MAX, BODY_VALUES_MAX);
-        var start = message.position();
-        while (message.hasRemaining()) {
-            if (head.isAtBody()) {
-                return;
-            }
-            head.value(0);
-        }
-        message.position(start);
-    }
-
     private boolean isAtBody() {
         var start = in.position();
         try {

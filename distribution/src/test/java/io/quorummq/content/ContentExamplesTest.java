@@ -43,6 +43,8 @@ final class ContentExamplesTest {
         examples.put("described-array-in-footer", amqp(TEXT + "005378c10d02a30178e00702005301540708"));
         examples.put("bytes-in-compressed-stream", of(Wire.OPENWIRE, new Content().withBody(List.of(noise, 1))));
         examples.put("object", of(Wire.CORE, new Content().withBody(new Serialized("x"))));
+        examples.put("large-object", of(Wire.CORE, new Content().withBody(new Serialized("x".repeat(300_000)))));
+        examples.put("map", of(Wire.CORE, new Content().withBody(Map.of("text", "x", "bytes", noise))));
         examples.put("bytes-without-type", of(Wire.CORE, new Content().withBody(new Untyped(noise))));
         examples.put("content-type", of(Wire.STOMP, new Content().withBody("x").put("content-type", "text/csv")));
         examples.put(

@@ -4,16 +4,24 @@ package io.quorummq.content;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.model.Client.RejectedException;
 import io.quorummq.model.MqttClient;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.buffers.impl.ChannelBufferWrapper;
+import org.apache.activemq.artemis.reader.MapMessageUtil;
+import org.apache.activemq.artemis.reader.StreamMessageUtil;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.MqttClientException;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -21,6 +29,7 @@ import org.eclipse.paho.mqttv5.common.MqttMessage;
 import org.eclipse.paho.mqttv5.common.MqttSubscription;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.eclipse.paho.mqttv5.common.packet.UserProperty;
+import org.jspecify.annotations.Nullable;
 
 /** Uses MQTT 5 with QoS 1. */
 final class MqttLink implements Link {
@@ -76,6 +85,37 @@ final class MqttLink implements Link {
         fields.getUserProperties().forEach(property -> content.putProperty(property.getKey(), property.getValue()));
         var correlation = fields.getCorrelationData();
         return List.of(content.put("correlation-id", correlation == null ? null : new String(correlation, UTF_8)));
+    }
+
+    /** Reads the core encoding of a map, stream or object. A malformed payload yields the exception, which matches no body. */
+    static Object decode(ByteBuffer payload, @Nullable Object sent) {
+        var in = new ChannelBufferWrapper(Unpooled.wrappedBuffer(payload));
+        var items = new ArrayList<Object>();
+        try {
+            if (sent instanceof Content.Serialized) {
+                return in.readInt() == in.readableBytes()
+                        ? in.toByteBuffer()
+                        : new IllegalStateException("wrong length");
+            } else if (sent instanceof Map) {
+                MapMessageUtil.readBodyMap(in)
+                        .forEach((key, value) -> Collections.addAll(items, plain(key), plain(value)));
+                return in.readable() ? new IllegalStateException("bytes after the map") : AmqpDecoder.map(items);
+            } else if (sent instanceof List) {
+                while (in.readable()) {
+                    items.add(plain(StreamMessageUtil.streamReadObject(in)));
+                }
+                return items;
+            }
+            return payload;
+        } catch (RuntimeException malformed) {
+            return malformed;
+        }
+    }
+
+    private static @Nullable Object plain(@Nullable Object value) {
+        return value instanceof byte[] bytes
+                ? ByteBuffer.wrap(bytes)
+                : value instanceof SimpleString ? value.toString() : value;
     }
 
     @Override

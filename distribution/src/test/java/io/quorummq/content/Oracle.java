@@ -81,7 +81,7 @@ final class Oracle {
         var sent = message.content().parts().get(name);
         var got = delivery.parts().get(name);
         if (name.equals(Content.BODY)) {
-            return isBody(sent, got);
+            return isBody(sent, receiver == Wire.MQTT ? MqttLink.decode((ByteBuffer) got, sent) : got);
         }
         if (name.startsWith(Content.PROPERTY) && !name.startsWith(Content.PROPERTY + "_AMQ")) {
             return got == null ? mayBeOmitted(Conversions.nearest(sent)) : isProperty(sent, got);
@@ -132,7 +132,8 @@ final class Oracle {
     }
 
     private boolean isBody(@Nullable Object sent, @Nullable Object got) {
-        var hasTypes = receiver == Wire.AMQP || receiver.isJms();
+        var hasTypes =
+                receiver == Wire.AMQP || receiver.isJms() || (receiver == Wire.MQTT && !(sent instanceof String));
         if (isEmpty(sent)) {
             return isEmpty(got)
                     || (sent == null

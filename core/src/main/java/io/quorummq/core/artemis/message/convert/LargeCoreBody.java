@@ -23,7 +23,7 @@ record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
         var text = Optional.of(new LargeCoreBody(message, Message.TEXT_TYPE, format));
         var bytes = Optional.of(new LargeCoreBody(message, Message.BYTES_TYPE, format));
         var typed = Optional.of(new LargeCoreBody(message, message.getType(), format));
-        if (format == WireFormat.MQTT && message.getType() == Message.DEFAULT_TYPE) {
+        if (format == WireFormat.MQTT && message.getType() != Message.TEXT_TYPE) {
             return bytes;
         }
         return switch (message.getType()) {

@@ -34,9 +34,9 @@ enum WireFormat {
         return text;
     }
 
-    /** Returns whether the protocol has maps and lists of its own. The others get JSON. */
+    /** Returns whether consumers get maps and lists with their types, and not as JSON. MQTT gets the core encoding. */
     boolean hasValues() {
-        return text != TextEncoding.UTF8;
+        return this != STOMP;
     }
 
     /** Adds what precedes the content in a message of this core type. */
@@ -44,7 +44,9 @@ enum WireFormat {
         if (type == Message.TEXT_TYPE && this == CORE) {
             return content.withSizePrefix(DataConstants.NOT_NULL);
         }
-        var isSized = this == OPENWIRE ? type == Message.TEXT_TYPE : type == Message.OBJECT_TYPE && this == CORE;
+        var isSized = this == OPENWIRE
+                ? type == Message.TEXT_TYPE
+                : type == Message.OBJECT_TYPE && (this == CORE || this == MQTT);
         return isSized ? content.withSizePrefix() : content;
     }
 }

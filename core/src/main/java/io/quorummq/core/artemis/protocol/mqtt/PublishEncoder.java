@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.protocol.mqtt;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
@@ -14,10 +13,7 @@ import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.artemis.message.convert.MqttFields;
 import io.quorummq.core.artemis.message.convert.PreparedMessage;
-import io.quorummq.core.artemis.storage.message.MessageBody;
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -94,15 +90,6 @@ final class PublishEncoder {
     private static ByteBuf payloadOf(ICoreMessage message) {
         if (message instanceof PreparedMessage prepared) {
             return prepared.bodyBetween(new byte[0], new byte[0]);
-        }
-        if (message.getType() == Message.MAP_TYPE
-                || message.getType() == Message.STREAM_TYPE
-                || message.getType() == Message.OBJECT_TYPE) {
-            var shown = MessageBody.of(message);
-            return Unpooled.wrappedBuffer(
-                    shown.isBase64()
-                            ? Base64.getDecoder().decode(shown.text())
-                            : shown.text().getBytes(StandardCharsets.UTF_8));
         }
         var body = message.getDataBuffer();
         if (message.getType() != Message.TEXT_TYPE) {

@@ -27,9 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @SuppressWarnings("try") // See Link.
 final class ContentExamplesTest {
+    private static final String DURABLE = "005370c0020141";
     private static final String TEXT = "005377a10178";
     private static final String DELAYED =
             "005372c11902a314" + HexFormat.of().formatHex("x-opt-delivery-delay".getBytes(UTF_8)) + "5501";
+
+    /** Scalars that JMS lacks, a binary, arrays, a described value, a map and an empty list. */
+    private static final List<String> MIXED_VALUES =
+            List.of(("40 41 50ff 70ffffffff 80ffffffffffffffff 830000010000000000 7432800007 a30173 a0020102"
+                            + " e00402540708 e00402510708 e00702005301540708 005301a10178 c10502a1016b42 45")
+                    .split(" "));
 
     private static Map<String, Specimen> examples() {
         var noise = ByteBuffer.allocate(3000);
@@ -54,7 +61,41 @@ final class ContentExamplesTest {
         examples.put(
                 "marked-as-compressed",
                 of(Wire.STOMP, new Content().withBody("x").put(Content.PROPERTY + "_AMQ_LARGE_COMPRESSED", true)));
+        examples.put(
+                "large-sequences", amqp(DURABLE + "00537645" + "005376" + large(MIXED_VALUES) + "005376c003015407"));
+        examples.put(
+                "large-nested-map",
+                amqp(DURABLE + "005377" + compound("d1", List.of("a3016b", large(MIXED_VALUES), "5207", "43"))));
+        examples.put("large-described", amqp(DURABLE + "005377" + "00a30178" + large(List.of())));
+        examples.put(
+                "large-stream",
+                of(
+                        Wire.CORE,
+                        new Content()
+                                .withBody(List.of(
+                                        "\"é\n".repeat(60_000),
+                                        "é",
+                                        noise,
+                                        true,
+                                        (byte) -1,
+                                        (short) -2,
+                                        -3,
+                                        -4L,
+                                        5f,
+                                        6d))));
         return examples;
+    }
+
+    /** Adds a text with escapes that is long enough to be converted in pieces. */
+    private static String large(List<String> values) {
+        var all = new ArrayList<>(values);
+        all.add("b100050000" + "22c3a90178".repeat(0x10000));
+        return compound("d0", all);
+    }
+
+    private static String compound(String type, List<String> values) {
+        var content = String.join("", values);
+        return "%s%08x%08x%s".formatted(type, content.length() / 2 + Integer.BYTES, values.size(), content);
     }
 
     @Test

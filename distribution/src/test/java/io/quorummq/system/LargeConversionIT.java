@@ -18,10 +18,12 @@ import jakarta.jms.ObjectMessage;
 import jakarta.jms.Session;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TextMessage;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,11 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.protonj2.client.AdvancedMessage;
+import org.apache.qpid.protonj2.client.ConnectionOptions;
+import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.UnsignedInteger;
+import org.apache.qpid.protonj2.types.messaging.Data;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,6 +81,17 @@ final class LargeConversionIT {
             connection.start();
             return connection;
         }
+    }
+
+    /** A map with one large value, or bytes in several sections. */
+    private enum Shape {
+        UINT_AND_BYTES,
+        UINT_AND_TEXT,
+        NESTED_BYTES,
+        NESTED_TEXT,
+        DATA_SECTIONS,
+        CORE_BYTES,
+        CORE_TEXT
     }
 
     @BeforeAll
@@ -139,6 +157,78 @@ final class LargeConversionIT {
         send(producer, map);
 
         assertReceived(consumer, map);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UINT_AND_BYTES,CORE",
+        "UINT_AND_BYTES,STOMP",
+        "UINT_AND_TEXT,OPENWIRE",
+        "UINT_AND_TEXT,MQTT",
+        "NESTED_BYTES,CORE",
+        "NESTED_TEXT,STOMP",
+        "DATA_SECTIONS,CORE",
+        "CORE_BYTES,STOMP",
+        "CORE_BYTES,MQTT",
+        "CORE_TEXT,STOMP"
+    })
+    void everyShapeAtTheLimitIsDelivered(Shape shape, String consumer) throws Exception {
+        assertDelivered(shape, consumer, BYTES);
+    }
+
+    private void assertDelivered(Shape shape, String consumer, int size) throws Exception {
+        var isText = shape.name().endsWith("TEXT");
+        var text = "x".repeat(shape == Shape.CORE_TEXT ? size / 2 : size);
+        Object value = isText ? text : text.getBytes(UTF_8);
+        var json = '"' + (isText ? text : Base64.getEncoder().encodeToString((byte[]) value)) + '"';
+        var amqpValue = value instanceof byte[] bytes ? new Binary(bytes) : value;
+        var message = AdvancedMessage.create();
+        switch (shape) {
+            case CORE_BYTES, CORE_TEXT -> send(Client.CORE, Map.of("v", value));
+            case UINT_AND_BYTES, UINT_AND_TEXT ->
+                sendAmqp(message.body(Map.of("n", UnsignedInteger.ONE, "v", amqpValue)));
+            case NESTED_BYTES, NESTED_TEXT -> {
+                sendAmqp(message.body(Map.of("v", Map.of("k", amqpValue))));
+                value = "{\"k\":" + json + "}";
+                json = '"' + value.toString().replace("\"", "\\\"") + '"';
+            }
+            case DATA_SECTIONS -> {
+                var half = new Data(Arrays.copyOf((byte[]) value, size / 2));
+                sendAmqp(message.addBodySection(half).addBodySection(half));
+            }
+        }
+
+        if (consumer.equals("STOMP")) {
+            try (var stomp = stomp()) {
+                stomp.confirm("SUBSCRIBE id:1 destination:/queue/" + name);
+                assertThat(stomp.receive().getBody().contains("\"v\":" + json)).isTrue();
+            }
+        } else if (consumer.equals("MQTT")) {
+            var mqtt = new Mqtt3TestClient("tcp://127.0.0.1:" + node.port(Port.CORE), name, node.credential(), null);
+            mqtt.subscribe(name);
+            assertThat(mqtt.receive(1).get(0).contains(isText ? "x\0".repeat(text.length()) : text))
+                    .isTrue();
+            mqtt.disconnect();
+        } else {
+            assertReceived(
+                    Client.valueOf(consumer), shape == Shape.DATA_SECTIONS ? value : Map.of("v", comparable(value)));
+        }
+    }
+
+    private void sendAmqp(org.apache.qpid.protonj2.client.Message<?> message) throws Exception {
+        var login = new ConnectionOptions()
+                .user(node.credential().secretId())
+                .password(node.credential().secretKey());
+        try (var client = org.apache.qpid.protonj2.client.Client.create()) {
+            client.connect("127.0.0.1", node.port(Port.CORE), login)
+                    .openSender(name)
+                    .send(message.property("color", "red"))
+                    .awaitAccepted();
+        }
+    }
+
+    private static Object comparable(Object value) {
+        return value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : value;
     }
 
     @Test
@@ -322,7 +412,7 @@ final class LargeConversionIT {
         if (message instanceof MapMessage map) {
             var body = new HashMap<Object, Object>();
             for (var key : ((Map<?, ?>) expected).keySet()) {
-                body.put(key, map.getObject((String) key));
+                body.put(key, comparable(map.getObject((String) key)));
             }
             return body;
         }

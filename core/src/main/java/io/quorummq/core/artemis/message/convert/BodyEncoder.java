@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.memory.ConversionMemory;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
+import org.apache.activemq.artemis.api.core.Message;
 
 /** Writes values that start with their size without holding them in memory. A first pass measures them. */
 final class BodyEncoder extends DataOutputStream {
@@ -28,6 +30,18 @@ final class BodyEncoder extends DataOutputStream {
         var measured = new BodyEncoder(OutputStream.nullOutputStream(), new ArrayDeque<>(), true);
         content.writeTo(measured);
         return measured;
+    }
+
+    /** Returns the size of a stored map or list in this form, or 0 if it cannot be converted in pieces. */
+    static int sizeOfValues(Message message, Content values) {
+        try {
+            // A body that no consumer can get is not read.
+            return StoredBody.length(message) > ConversionMemory.ofThisProcess().bytesMax()
+                    ? 0
+                    : measure(values).size();
+        } catch (IOException malformedOrTooLarge) {
+            return 0; // Decoding reports the reason.
+        }
     }
 
     /** Copies exactly this many bytes. */

@@ -58,21 +58,27 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
 
     private static ConversionCost measure(Message message, WireFormat format) {
         var bytes = StoredBody.unreadBytes(message);
-        var inTwoSteps = new ConversionCost(2 * COPIES_IN_PIECES * bytes, bytes);
         var inPieces = message instanceof AMQPMessage amqp
-                ? LargeAmqpBody.of(amqp, format).map(body -> body.hasValues() ? inTwoSteps : inOneStep(bytes, false))
-                : LargeCoreBody.of(message.toCore(), format)
-                        .map(body -> body.hasValues() && format == WireFormat.AMQP
-                                ? inTwoSteps
-                                : inOneStep(bytes, body.hasText()));
+                ? LargeAmqpBody.of(amqp, format).map(body -> inPieces(body, bytes))
+                : LargeCoreBody.of(message.toCore(), format).map(body -> inPieces(body, bytes));
         // Decoding takes the most where text doubles or values become JSON.
         var weight = message instanceof AMQPMessage || format == WireFormat.STOMP || format == WireFormat.MQTT ? 3 : 2;
         return inPieces.orElseGet(
                 () -> new ConversionCost(COPIES_WHEN_DECODED * bytes + valueBytes(bytes), weight * bytes));
     }
 
-    private static ConversionCost inOneStep(long bytes, boolean isCoreText) {
-        return new ConversionCost(COPIES_IN_PIECES * bytes, isCoreText ? bytes / Character.BYTES : bytes);
+    /** Values reach the core encoding by way of OpenWire's, so both exist at once. */
+    private static ConversionCost inPieces(LargeAmqpBody body, long bytes) {
+        return new ConversionCost(
+                body.hasValues() ? (1 + COPIES_IN_PIECES) * body.valueBytes() : COPIES_IN_PIECES * bytes, bytes);
+    }
+
+    private static ConversionCost inPieces(LargeCoreBody body, long bytes) {
+        if (body.hasValues() && body.format() == WireFormat.AMQP) {
+            return new ConversionCost(2 * COPIES_IN_PIECES * bytes, bytes);
+        }
+        return new ConversionCost(
+                Math.max(COPIES_IN_PIECES * bytes, body.jsonBytes()), body.hasText() ? bytes / Character.BYTES : bytes);
     }
 
     /** Returns the memory for decoding a body as a whole. */

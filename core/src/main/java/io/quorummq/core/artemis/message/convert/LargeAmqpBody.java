@@ -24,22 +24,36 @@ import org.apache.qpid.proton.codec.EncodingCodes;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The body of a large AMQP message that can be converted in pieces: a string, bytes, or a map or list of JMS types. */
+/** The body of a large AMQP message that can be converted in pieces. */
 final class LargeAmqpBody {
     private static final int HEADER = 0x70;
     private static final int DATA = 0x75;
     private static final int SEQUENCE = 0x76;
     private static final int VALUE = 0x77;
     private static final int FOOTER = 0x78;
-    private static final int SECTIONS_MAX = 10_000;
+    private static final int SECTIONS_MAX = 250_000;
     private static final int FOOTER_BYTES_MAX = 256 << 10;
+    private static final int NAME_BYTES_MAX = 64;
+
+    /** The symbolic descriptors, from the header to the footer. */
+    private static final List<String> SECTION_NAMES = List.of(
+            "amqp:header:list",
+            "amqp:delivery-annotations:map",
+            "amqp:message-annotations:map",
+            "amqp:properties:list",
+            "amqp:application-properties:map",
+            "amqp:data:binary",
+            "amqp:amqp-sequence:list",
+            "amqp:amqp-value:*",
+            "amqp:footer:map");
 
     private final Message message;
     private final List<Range> parts = new ArrayList<>();
-    private Range footer = new Range(0, 0);
+    private Range footer = new Range(0, 0, EncodingCodes.NULL);
     private long bodySection = DATA;
     private byte encoding;
     private long position;
+    private int valueBytes;
 
     private LargeAmqpBody(Message message) {
         this.message = message;
@@ -47,12 +61,12 @@ final class LargeAmqpBody {
 
     /** Finds a string or bytes in the message's file. Returns empty for a small body, and for any other type or encoding. */
     static Optional<LargeAmqpBody> of(AMQPMessage message) {
-        return find(message).filter(body -> !body.hasValues());
+        return find(message).filter(body -> !body.hasValues() && !body.staysEncoded());
     }
 
-    /** Also finds a map or list that this protocol can get in pieces, which takes reading it. */
+    /** Also finds other values that this protocol can get in pieces, which takes reading it. */
     static Optional<LargeAmqpBody> of(AMQPMessage message, WireFormat format) {
-        return find(message).filter(body -> !body.hasValues() || (format.hasValues() && body.hasOnlyJmsTypes()));
+        return find(message).filter(body -> body.measure(format));
     }
 
     private static Optional<LargeAmqpBody> find(AMQPMessage message) {
@@ -80,62 +94,105 @@ final class LargeAmqpBody {
         var section = switch ((byte) number(in, 1)) {
             case EncodingCodes.SMALLULONG -> number(in, 1);
             case EncodingCodes.ULONG -> number(in, Long.BYTES);
+            case EncodingCodes.SYM8 -> sectionNamed(in, number(in, 1));
+            case EncodingCodes.SYM32 -> sectionNamed(in, number(in, Integer.BYTES));
             default -> -1;
         };
-        var type = (byte) number(in, 1);
-        var length = switch (type) {
-            case EncodingCodes.NULL, EncodingCodes.LIST0 -> 0;
-            case EncodingCodes.VBIN8, EncodingCodes.LIST8, EncodingCodes.MAP8 -> number(in, 1);
-            case EncodingCodes.VBIN32, EncodingCodes.STR32, EncodingCodes.LIST32, EncodingCodes.MAP32 ->
-                number(in, Integer.BYTES);
-            default -> -1;
-        };
-        if (section < HEADER || length < 0) {
+        if (section < HEADER) {
             return false;
         }
-        var content = new Range(position, length);
-        in.skipNBytes(length);
-        position += length;
+        var type = (byte) number(in, 1);
+        var describedType = type;
+        while (section == VALUE && describedType == EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
+            skipContent(in, (byte) number(in, 1));
+            describedType = (byte) number(in, 1);
+        }
+        var length = skipContent(in, describedType);
+        var whole = new Range(start, position - start, type);
         if (section == FOOTER) {
-            footer = new Range(start, position - start);
+            footer = whole;
             return length <= FOOTER_BYTES_MAX;
         }
-        return section < DATA ? parts.isEmpty() : addPart(section, type, content);
+        encoding = type;
+        return section < DATA
+                ? parts.isEmpty()
+                : addPart(section, staysEncoded() ? whole : new Range(position - length, length, type));
     }
 
-    private boolean addPart(long section, byte type, Range content) {
-        var isInOrder = parts.isEmpty() || (section == DATA && bodySection == DATA);
+    private int sectionNamed(DataInputStream in, long length) throws IOException {
+        position += length;
+        return HEADER + SECTION_NAMES.indexOf(TextEncoding.AMQP.readShort(in, (int) Math.min(length, NAME_BYTES_MAX)));
+    }
+
+    private long skipContent(DataInputStream in, byte type) throws IOException {
+        var width = AmqpValueReader.sizeWidth(type);
+        var length = width == 0 ? AmqpValueReader.fixedWidth(type) : number(in, width);
+        in.skipNBytes(length);
+        position += length;
+        return length;
+    }
+
+    private boolean addPart(long section, Range content) {
+        var isInOrder = parts.isEmpty() || (section != VALUE && section == bodySection);
         bodySection = section;
-        encoding = type;
         parts.add(content);
         return isInOrder
-                && switch (type) {
+                && switch (encoding) {
                     case EncodingCodes.VBIN8, EncodingCodes.VBIN32 -> section == VALUE || section == DATA;
                     case EncodingCodes.LIST32 -> section == VALUE || section == SEQUENCE;
+                    case EncodingCodes.LIST0, EncodingCodes.LIST8 -> section == SEQUENCE;
                     case EncodingCodes.STR32, EncodingCodes.MAP32 -> section == VALUE;
-                    default -> false;
+                    default -> section == VALUE && staysEncoded();
                 };
     }
 
     boolean hasValues() {
-        return encoding == EncodingCodes.MAP32 || encoding == EncodingCodes.LIST32;
+        return bodySection == SEQUENCE || encoding == EncodingCodes.MAP32 || encoding == EncodingCodes.LIST32;
     }
 
-    private boolean hasOnlyJmsTypes() {
-        try {
-            // A body that no consumer can get is not read.
-            return parts.get(0).length() <= ConversionMemory.ofThisProcess().bytesMax()
-                    && BodyEncoder.measure(this::writeValues).size() > 0;
-        } catch (IOException otherType) {
-            return false;
-        }
+    /** Returns the size of a map or list as the {@link ValueWriter} writes it. */
+    long valueBytes() {
+        return valueBytes;
     }
 
-    private void writeValues(BodyEncoder out) throws IOException {
-        try (var in = StoredBody.open(message)) {
-            in.skipNBytes(parts.get(0).start());
-            new AmqpValues(in, out).toOpenWire(encoding == EncodingCodes.MAP32);
+    /** Returns whether consumers get the whole section as bytes, because no core message can hold its value. */
+    private boolean staysEncoded() {
+        return encoding == EncodingCodes.ARRAY32 || encoding == EncodingCodes.DESCRIBED_TYPE_INDICATOR;
+    }
+
+    /** Returns whether the values are well-formed and within the limits. */
+    private boolean measure(WireFormat format) {
+        if (staysEncoded()) {
+            try (var in = StoredBody.open(message)) {
+                if (position <= ConversionMemory.ofThisProcess().bytesMax()) {
+                    new AmqpValueReader(new DataInputStream(new JoinedParts(in))).skip(0);
+                }
+            } catch (IOException malformed) {
+                return false;
+            }
+        } else if (hasValues()) {
+            valueBytes = BodyEncoder.sizeOfValues(message, out -> writeValues(out, format));
+            return valueBytes > 0;
         }
+        return true;
+    }
+
+    private void writeValues(BodyEncoder out, WireFormat format) throws IOException {
+        var isMap = encoding == EncodingCodes.MAP32;
+        var writer = new ValueWriter(out, format, isMap);
+        try (var file = StoredBody.open(message)) {
+            var reader = new AmqpValueReader(new DataInputStream(new JoinedParts(file)));
+            for (var part = 0; part < parts.size(); part++) {
+                var count = reader.count(parts.get(part).type());
+                if (part == 0) {
+                    writer.begin(count);
+                }
+                for (var i = 0; i < count; i++) {
+                    writer.add(isMap ? reader.key() : "", reader.item());
+                }
+            }
+        }
+        writer.end();
     }
 
     private long number(DataInputStream in, int bytes) throws IOException {
@@ -185,8 +242,8 @@ final class LargeAmqpBody {
     /** Returns the body as a consumer gets it in a message of this core type. */
     BodyPieces convert(byte type, WireFormat format) throws IOException {
         if (hasValues()) {
-            var values = BodyPieces.encode(this::writeValues);
-            return format == WireFormat.OPENWIRE
+            var values = BodyPieces.encode(out -> writeValues(out, format));
+            return format == WireFormat.OPENWIRE || format == WireFormat.STOMP
                     ? values
                     : BodyPieces.encode(out -> new OpenWireValues(values.open(), out).toCore(type));
         }
@@ -206,9 +263,9 @@ final class LargeAmqpBody {
         }
     }
 
-    private record Range(long start, long length) {}
+    private record Range(long start, long length, byte type) {}
 
-    /** Skips what lies between the parts, because a character can span two of them. Supports only reads into arrays. */
+    /** Skips what lies between the parts, because a character can span two of them. Supports only reads. */
     private final class JoinedParts extends FilterInputStream {
         private final Iterator<Range> next = parts.iterator();
         private long end;
@@ -219,8 +276,17 @@ final class LargeAmqpBody {
         }
 
         @Override
+        public int read() throws IOException {
+            var one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
             while (left == 0) {
+                if (!next.hasNext()) {
+                    return -1;
+                }
                 var part = next.next();
                 in.skipNBytes(part.start() - end);
                 left = part.length();

@@ -15,7 +15,7 @@ import org.apache.activemq.artemis.utils.DataConstants;
  * @param type the core type as which the consumer's protocol reads the body
  */
 record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
-    /** Returns empty for a body that is small or malformed, or whose values this protocol needs decoded. */
+    /** Returns empty for a body that is small or malformed, or too large as JSON. */
     static Optional<LargeCoreBody> of(ICoreMessage message, WireFormat format) {
         if (format == WireFormat.CORE || !ConversionCost.isLarge(message)) {
             return Optional.empty();
@@ -29,7 +29,8 @@ record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
         return switch (message.getType()) {
             case Message.BYTES_TYPE -> bytes;
             case Message.TEXT_TYPE, Message.OBJECT_TYPE -> typed.filter(LargeCoreBody::isOneValue);
-            case Message.MAP_TYPE, Message.STREAM_TYPE -> typed.filter(any -> format.hasValues());
+            case Message.MAP_TYPE, Message.STREAM_TYPE ->
+                typed.filter(body -> format.hasValues() || body.jsonBytes() > 0);
             // Clients of the core API send text and bytes without a type.
             case Message.DEFAULT_TYPE ->
                 text.filter(body -> format != WireFormat.OPENWIRE && body.isOneValue())
@@ -68,6 +69,11 @@ record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
         return type == Message.MAP_TYPE || type == Message.STREAM_TYPE;
     }
 
+    /** Measures the JSON that the consumer gets. Returns 0 if it gets none. */
+    int jsonBytes() {
+        return hasValues() && !format.hasValues() ? BodyEncoder.sizeOfValues(message, this::writeValues) : 0;
+    }
+
     /** Returns a copy of the message with an empty body of the same kind. */
     ICoreMessage head() {
         var head = CoreMessageCopier.withoutBody(message);
@@ -93,7 +99,8 @@ record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
 
     private void writeValues(BodyEncoder out) throws IOException {
         try (var in = StoredBody.open(message)) {
-            new OpenWireValues(in, out).fromCore(type, 2 * contentBytes());
+            new OpenWireValues(in, out)
+                    .fromCore(type, format, format.hasValues() ? 2 * contentBytes() : ValueWriter.JSON_BYTES_MAX);
         }
     }
 

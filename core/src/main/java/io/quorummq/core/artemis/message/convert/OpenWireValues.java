@@ -8,6 +8,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.utils.DataConstants;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the body of a map or stream message between OpenWire and the core protocol, one value at a time. */
 record OpenWireValues(DataInputStream in, BodyEncoder out) {
@@ -23,11 +24,24 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
             DataConstants.DOUBLE,
             DataConstants.FLOAT);
 
+    /** The classes of the type codes 0 to 9. */
+    private static final List<Class<?>> CLASSES = List.of(
+            Void.class,
+            Boolean.class,
+            Byte.class,
+            Character.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            Double.class,
+            Float.class,
+            String.class);
+
     private static final int[] WIDTHS = {0, 1, 1, 2, 2, 4, 8, 8, 4};
     private static final int NULL = 0;
     static final int STRING = 9;
     static final int BYTES = 10;
-    private static final int BIG_STRING = 13;
+    static final int BIG_STRING = 13;
 
     /** A core stream holds shorter strings as characters. */
     private static final int UTF_CHARACTERS_MIN = 9;
@@ -91,62 +105,75 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
     }
 
     /** Fails if the result exceeds the maximum, because a compressed body can be larger than its producer declared. */
-    void fromCore(byte type, long bytesMax) throws IOException {
+    void fromCore(byte type, WireFormat format, long bytesMax) throws IOException {
+        var values = new ValueWriter(out, format, type == Message.MAP_TYPE);
         if (type == Message.STREAM_TYPE) {
+            values.begin(0);
             for (var code = in.read(); code >= 0 && out.size() <= bytesMax; code = in.read()) {
-                valueFromCore((byte) code, true);
+                values.add("", code == DataConstants.STRING ? streamTextFromCore() : valueFromCore((byte) code));
             }
         } else {
             var count = in.readByte() == DataConstants.NULL ? 0 : in.readInt();
-            out.writeInt(count);
+            values.begin(count);
             for (var i = 0; i < count && out.size() <= bytesMax; i++) {
-                out.writeUTF(TextEncoding.CORE.readShort(in, in.readInt()));
-                valueFromCore(in.readByte(), false);
+                values.add(TextEncoding.CORE.readShort(in, in.readInt()), valueFromCore(in.readByte()));
             }
         }
+        values.end();
         if (out.size() > bytesMax) {
             throw new IOException("the body is larger than its producer declared");
         }
     }
 
-    private void valueFromCore(byte type, boolean isStream) throws IOException {
-        var code = CORE_TYPES.indexOf(type);
-        if (code >= 0) {
-            out.writeByte(code);
-            BodyEncoder.copy(in, WIDTHS[code], out);
-        } else if (type == DataConstants.BYTES) {
-            out.writeBinary(BYTES, in, in.readInt());
-        } else if (type != DataConstants.STRING) {
-            throw unsupported(type);
-        } else if (!isStream) {
-            textFrom(TextEncoding.CORE, in.readInt());
-        } else if (in.readByte() == DataConstants.NULL) {
-            out.writeByte(NULL);
-        } else {
-            streamTextFromCore(in.readInt());
-        }
+    private @Nullable Object valueFromCore(byte type) throws IOException {
+        return switch (type) {
+            case DataConstants.NULL -> null;
+            case DataConstants.BOOLEAN -> in.readBoolean();
+            case DataConstants.BYTE -> in.readByte();
+            case DataConstants.CHAR -> in.readChar();
+            case DataConstants.SHORT -> in.readShort();
+            case DataConstants.INT -> in.readInt();
+            case DataConstants.LONG -> in.readLong();
+            case DataConstants.DOUBLE -> in.readDouble();
+            case DataConstants.FLOAT -> in.readFloat();
+            case DataConstants.BYTES -> new ValueWriter.Bytes(in, in.readInt());
+            case DataConstants.STRING -> TextEncoding.CORE.readValue(in, in.readInt());
+            default -> throw unsupported(type);
+        };
     }
 
-    private void streamTextFromCore(int characters) throws IOException {
+    private @Nullable Object streamTextFromCore() throws IOException {
+        if (in.readByte() == DataConstants.NULL) {
+            return null;
+        }
+        var characters = in.readInt();
         if (characters > UTF_CHARACTERS_MAX) {
-            textFrom(TextEncoding.CORE, in.readInt());
-            return;
+            return valueFromCore(DataConstants.STRING);
         }
         var text = new StringBuilder(characters < UTF_CHARACTERS_MIN ? "" : in.readUTF());
         while (text.length() < characters) {
             text.append(in.readChar());
         }
-        out.writeByte(STRING);
-        out.writeUTF(text.toString());
+        return text.toString();
     }
 
-    void textFrom(TextEncoding source, int length) throws IOException {
-        if (length > TextEncoding.PIECE_BYTES) {
-            out.writeByte(BIG_STRING);
-            out.writeSized(text -> source.convert(in, length, TextEncoding.OPENWIRE, text));
-        } else {
-            out.writeByte(STRING);
-            out.writeUTF(source.readShort(in, length));
+    static void writePrimitive(@Nullable Object value, BodyEncoder out) throws IOException {
+        var code = value == null ? NULL : CLASSES.indexOf(value.getClass());
+        out.writeByte(code);
+        if (value instanceof String text) {
+            out.writeUTF(text);
+        } else if (value instanceof Boolean bool) {
+            out.writeBoolean(bool);
+        } else if (value instanceof Character character) {
+            out.writeChar(character);
+        } else if (value instanceof Double precise) {
+            out.writeDouble(precise);
+        } else if (value instanceof Float single) {
+            out.writeFloat(single);
+        } else if (value instanceof Number whole) {
+            for (var i = WIDTHS[code] - 1; i >= 0; i--) {
+                out.write((int) (whole.longValue() >> (i * Byte.SIZE)));
+            }
         }
     }
 

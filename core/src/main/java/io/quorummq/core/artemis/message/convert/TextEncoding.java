@@ -124,6 +124,15 @@ enum TextEncoding {
 
     /** Converts a text of this many bytes. */
     void convert(DataInputStream in, long length, TextEncoding target, OutputStream out) throws IOException {
+        read(in, length, piece -> out.write(target.encode(piece)));
+    }
+
+    /** Returns a text of this many bytes as a value for a {@link ValueWriter}. */
+    Object readValue(DataInputStream in, int length) throws IOException {
+        return length > PIECE_BYTES ? (ValueWriter.Text) sink -> read(in, length, sink) : readShort(in, length);
+    }
+
+    private void read(DataInputStream in, long length, Sink sink) throws IOException {
         var piece = new byte[BodyEncoder.pieceBytes(length, PIECE_BYTES)];
         var carried = 0;
         var left = length;
@@ -132,9 +141,14 @@ enum TextEncoding {
             in.readFully(piece, carried, count);
             left -= count;
             var end = left == 0 ? carried + count : lastBoundary(piece);
-            out.write(target.encode(decode(piece, end)));
+            sink.write(decode(piece, end));
             carried += count - end;
             System.arraycopy(piece, end, piece, 0, carried);
         }
+    }
+
+    /** Takes a text in pieces. */
+    interface Sink {
+        void write(String piece) throws IOException;
     }
 }

@@ -155,7 +155,8 @@ final class StompMessageFrameFactory {
     private static void setBody(StompFrame frame, ICoreMessage message) {
         if (message instanceof PreparedMessage prepared) {
             // In version 1.0, the length marks a body as bytes.
-            if (!(frame instanceof StompFrameV10) || !isOneString(prepared.getDataBuffer())) {
+            var isJson = message.getType() == Message.MAP_TYPE || message.getType() == Message.STREAM_TYPE;
+            if (!(frame instanceof StompFrameV10) || !(isJson || isOneString(prepared.getDataBuffer()))) {
                 frame.addHeader(Stomp.Headers.CONTENT_LENGTH, Integer.toString(prepared.bodyBytes()));
             }
             return;

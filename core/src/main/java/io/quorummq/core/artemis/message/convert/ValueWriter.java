@@ -44,7 +44,8 @@ final class ValueWriter {
         if (isJson) {
             writeJsonPiece(separator + (isMap ? JsonValueRenderer.of(key) + ":" : ""));
             separator = ",";
-            render(value instanceof Json nested ? (Text) nested::writeTo : value, this::writeJsonPiece);
+            // A nested value is a string that contains JSON, as in every other protocol.
+            renderFlat(value, this::writeJsonPiece);
             return;
         }
         if (isMap) {
@@ -70,7 +71,13 @@ final class ValueWriter {
     static void render(@Nullable Object value, TextEncoding.Sink json) throws IOException {
         if (value instanceof Json nested) {
             nested.writeTo(json);
-        } else if (value instanceof Text text) {
+        } else {
+            renderFlat(value, json);
+        }
+    }
+
+    private static void renderFlat(@Nullable Object value, TextEncoding.Sink json) throws IOException {
+        if (value instanceof Text text) {
             json.write("\"");
             text.writeTo(piece ->
                     json.write(new String(JsonStringEncoder.getInstance().quoteAsString(piece))));

@@ -4,7 +4,6 @@ package io.quorummq.control.placement.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.testing.LongGroup;
-import io.quorummq.testing.Rotation;
 import io.quorummq.testing.TestSeed;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @LongGroup.Seeds
 class PlannerSimulationTest {
     /** The seed changes with the sources, so successive builds simulate different histories. */
-    private static final int HISTORIES = Boolean.getBoolean(Rotation.COMPLETE_PROPERTY) ? 10_000 : 2_000;
+    private static final int HISTORIES = LongGroup.isRunning() ? 10_000 : 2_000;
 
     private static final int HISTORIES_WITH_REASONS = 2_000;
 

@@ -106,7 +106,8 @@ final class Oracle {
                     case STOMP -> text.contains("\0") && (value instanceof String || value instanceof Character);
                     case MQTT ->
                         isLarge
-                                || Pattern.compile("[\\p{Cc}\\p{Cs}\\p{IsNoncharacter_Code_Point}]")
+                                || Pattern.compile(
+                                                "[\\p{Cc}\\p{Cs}\\p{IsNoncharacter_Code_Point}]|char:0x\\p{XDigit}+fff[ef]\\b")
                                         .matcher(text)
                                         .find();
                     case REST -> isLarge;

@@ -27,6 +27,8 @@ final class BrokerClassLoader extends URLClassLoader {
 
     private BrokerClassLoader(URL[] urls) {
         super("quorummq", urls, getPlatformClassLoader());
+        // Test JVMs enable assertions, and Artemis has one that a valid large AMQP message without a header fails.
+        setPackageAssertionStatus("org.apache.activemq", false);
     }
 
     /** Returns the runtime of this process. The first call unpacks the broker's jars. */

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
  */
 @LongGroup.Seeds
 class PlannerSimulationTest {
-    /** The seed changes with the sources, so successive builds simulate different histories. */
     private static final int HISTORIES = LongGroup.isRunning() ? 10_000 : 2_000;
 
     private static final int HISTORIES_WITH_REASONS = 2_000;

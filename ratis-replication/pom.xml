@@ -109,6 +109,7 @@
             <phase>integration-test</phase>
             <configuration>
               <skip>${engine.tests.skip}</skip>
+              <groups>!long</groups>
               <testClassesDirectory>${project.basedir}/../core/target/test-classes</testClassesDirectory>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.testOutputDirectory}</additionalClasspathElement>
@@ -142,9 +143,20 @@
     <profile>
       <id>faults</id>
       <properties>
-        <engine.tests.skip>false</engine.tests.skip>
         <!-- The slow tests mostly wait for elections. -->
         <forks>6</forks>
+      </properties>
+    </profile>
+    <profile>
+      <id>long-replication</id>
+      <activation>
+        <property>
+          <name>long.group</name>
+          <value>replication</value>
+        </property>
+      </activation>
+      <properties>
+        <engine.tests.skip>false</engine.tests.skip>
       </properties>
     </profile>
   </profiles>

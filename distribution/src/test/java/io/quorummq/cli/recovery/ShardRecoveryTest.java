@@ -10,16 +10,16 @@ import io.quorummq.cli.SpreadTenant;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.FileTrees;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the recovery of a data shard that has lost its majority, while a spread tenant forwards messages to it. */
-@Tag("slow")
+@LongGroup.Recovery
 final class ShardRecoveryTest {
     @TempDir
     Path directory;

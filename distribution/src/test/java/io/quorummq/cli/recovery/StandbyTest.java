@@ -8,6 +8,7 @@ import io.quorummq.cli.Runbook;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,12 +18,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a standby site from its creation to the exchange of the roles. {@code torture --standby} adds crashes. */
-@Tag("slow")
+@LongGroup.Recovery
 final class StandbyTest {
     private static final String[] THREE = {"n1", "n2", "n3"};
 

@@ -8,6 +8,7 @@ import io.quorummq.replication.snapshot.DiskSpace;
 import io.quorummq.replication.store.FileId;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.FileOperation;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,12 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a lagging replica catches up when the disks of the cluster are nearly full. */
-@Tag("slow")
+@LongGroup.Replication
 final class FullDiskSnapshotTransferTest {
     private static final FileId UNCHANGED = new FileId(2);
     private static final int UNCHANGED_BYTES = 4 << 20;

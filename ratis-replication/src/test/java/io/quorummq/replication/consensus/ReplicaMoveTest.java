@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.consensus.RaftMember.StartupMode;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +25,11 @@ import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.config.Property;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests moving a replica to another node, in a group whose log no longer reaches back to its first entry. */
-@Tag("slow")
+@LongGroup.Replication
 final class ReplicaMoveTest {
     private static final Duration PATIENCE = TestCluster.PATIENCE;
 

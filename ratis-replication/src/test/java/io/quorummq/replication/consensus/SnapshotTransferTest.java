@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.leadership.ReplicaLag;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that replicas that cannot catch up from the log receive a snapshot from another replica over real sockets,
  * despite faults during the transfer.
  */
-@Tag("slow")
+@LongGroup.Replication
 final class SnapshotTransferTest {
     private static final Duration PATIENCE = FileBackedCluster.PATIENCE;
     private static final String SNAPSHOT_NOTICE = "RaftServerImpl.installSnapshot";

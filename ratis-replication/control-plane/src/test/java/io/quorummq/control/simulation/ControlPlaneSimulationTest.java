@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
  */
 @LongGroup.Seeds
 class ControlPlaneSimulationTest {
-    /** The seed changes with the sources, so successive builds simulate different histories. */
     private static final int HISTORIES = Integer.getInteger("quorummq.test.simulation.histories", 100);
 
     private static final int HISTORIES_WITH_EVERYTHING = 100;

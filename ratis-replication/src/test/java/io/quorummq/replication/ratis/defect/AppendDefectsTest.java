@@ -6,6 +6,7 @@ import static io.quorummq.replication.ratis.defect.PlainServer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,6 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Reproduces the defects of Ratis in acknowledging and committing entries. Each test passes while its defect exists.
  * See docs/internals/ratis-defects.md.
  */
-@Tag("slow")
 @Timeout(60)
+@LongGroup.Replication
 final class AppendDefectsTest {
     private PlainServer follower;
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,7 +28,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.TimeDuration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,8 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Reproduces the defects of Ratis in bringing a member up to date. Each test passes while its defect exists.
  * See docs/internals/ratis-defects.md.
  */
-@Tag("slow")
 @Timeout(60)
+@LongGroup.Replication
 final class CatchUpDefectsTest {
     private static final String NOTICE_ARRIVES = "RaftServerImpl.installSnapshot";
 

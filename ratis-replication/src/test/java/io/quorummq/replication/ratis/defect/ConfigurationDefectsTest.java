@@ -6,6 +6,7 @@ import static io.quorummq.replication.ratis.defect.PlainServer.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,6 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Reproduces the defects of Ratis in keeping track of the members. Each test passes while its defect exists.
  * See docs/internals/ratis-defects.md.
  */
-@Tag("slow")
 @Timeout(60)
+@LongGroup.Replication
 final class ConfigurationDefectsTest {
     private PlainServer follower;
 

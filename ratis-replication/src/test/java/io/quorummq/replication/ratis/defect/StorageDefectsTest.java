@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -28,7 +29,6 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.SizeInBytes;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Reproduces the defects of Ratis in writing, opening and closing its files. Each test passes while its defect exists.
  * See docs/internals/ratis-defects.md.
  */
-@Tag("slow")
 @Timeout(60)
+@LongGroup.Replication
 final class StorageDefectsTest {
     @TempDir
     private Path directory;

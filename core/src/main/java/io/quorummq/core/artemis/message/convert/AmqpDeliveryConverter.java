@@ -31,35 +31,16 @@ import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
 import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Footer;
-import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a stored message for an AMQP consumer. */
 final class AmqpDeliveryConverter implements DeliveryConverter {
     private static final int CONTENT_TYPE_BYTES_MAX = 1024;
 
-    /** More than the annotations and properties of any accepted message. */
-    private static final int HEAD_BYTES_MAX = 2 << 20;
-
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
-        if (stored instanceof AMQPLargeMessage large && hasOnlyHead(large)) {
-            // Artemis' writer fails on such a message if the broker has changed it, and removes the consumer.
-            return AMQPStandardMessage.createMessage(
-                    large.getMessageID(),
-                    large.getMessageFormat(),
-                    large.getReplyTo(),
-                    AMQPMessageBrokerAccessor.getCurrentHeader(large),
-                    AMQPMessageBrokerAccessor.getCurrentProperties(large),
-                    null,
-                    entries(
-                            AMQPMessageBrokerAccessor.getDecodedMessageAnnotations(large),
-                            MessageAnnotations::getValue),
-                    entries(
-                            AMQPMessageBrokerAccessor.getDecodedApplicationProperties(large),
-                            ApplicationProperties::getValue),
-                    null,
-                    null);
+        if (stored instanceof AMQPLargeMessage large && AMQPMessageBrokerAccessor.getRemainingBodyPosition(large) < 0) {
+            return new RescannedAmqpMessage(large);
         }
         if (stored instanceof AMQPMessage amqp) {
             // Deliver a copy, because a paged message may be reloaded without the correction before it is written.
@@ -84,13 +65,6 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         }
         return convert(
                 stored, hasUntypedBytes(content) ? CoreMessageCopier.of(content).setType(Message.BYTES_TYPE) : content);
-    }
-
-    /** Reads the file to be sure, because Artemis also finds no body if a frame ended just before it. */
-    private static boolean hasOnlyHead(AMQPLargeMessage message) {
-        return AMQPMessageBrokerAccessor.getRemainingBodyPosition(message) < 0
-                && message.getWholeMessageSize() <= HEAD_BYTES_MAX
-                && BodySections.withFooter(message).isEmpty();
     }
 
     private static <S, K> @Nullable Map<K, Object> entries(@Nullable S section, Function<S, Map<K, Object>> value) {

@@ -59,7 +59,7 @@ public final class MessageCopier {
         return copy;
     }
 
-    private static void copySections(AMQPMessage from, AMQPMessage to) {
+    static void copySections(AMQPMessage from, AMQPMessage to) {
         var header = AMQPMessageBrokerAccessor.getCurrentHeader(from);
         var annotations = AMQPMessageBrokerAccessor.getDecodedMessageAnnotations(from);
         var properties = AMQPMessageBrokerAccessor.getCurrentProperties(from);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.content.Content.Serialized;
 import io.quorummq.content.Content.Untyped;
+import io.quorummq.content.Route.Step;
 import io.quorummq.queues.TestNode;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @SuppressWarnings("try") // See Link.
 final class ContentExamplesTest {
+    private static final int PIECE_BYTES = 102_400;
+    private static final String DURABLE = "005370c0020141";
     private static final String TEXT = "005377a10178";
     private static final String DELAYED =
             "005372c11902a314" + HexFormat.of().formatHex("x-opt-delivery-delay".getBytes(UTF_8)) + "5501";
@@ -52,7 +55,25 @@ final class ContentExamplesTest {
         examples.put(
                 "marked-as-compressed",
                 of(Wire.STOMP, new Content().withBody("x").put(Content.PROPERTY + "_AMQ_LARGE_COMPRESSED", true)));
+        examples.put("core-marked-as-compressed", markedAsCompressed("x"));
+        examples.put("large-marked-as-compressed", markedAsCompressed("x".repeat(300_000)));
         return examples;
+    }
+
+    private static Specimen markedAsCompressed(String body) {
+        var content =
+                new Content().withBody(body).put("priority", 4).put(Content.PROPERTY + "_AMQ_LARGE_COMPRESSED", true);
+        return new Specimen(Wire.CORE, content, ByteBuffer.allocate(0), false, false, 0);
+    }
+
+    /** Returns an application-properties section of the given size. */
+    private static String properties(int bytes) {
+        return "005374d1%08x00000002a102765fb1%08x".formatted(bytes - 8, bytes - 21) + "78".repeat(bytes - 21);
+    }
+
+    /** Returns a properties section of the given size, which has only a user id. */
+    private static String fields(int bytes) {
+        return "005373d0%08x0000000240b0%08x".formatted(bytes - 8, bytes - 18) + "78".repeat(bytes - 18);
     }
 
     @Test
@@ -61,7 +82,8 @@ final class ContentExamplesTest {
         var differences = new ArrayList<String>();
         try (var node = new TestNode(directory, xml -> xml.replace("CORE,AMQP;", "CORE,AMQP,OPENWIRE,STOMP,MQTT;"))) {
             for (var example : examples.entrySet()) {
-                try (var link = connect(node, example.getValue().sender())) {
+                try (var link = connect(
+                        node, example.getValue().sender(), example.getValue().isCompressed())) {
                     for (var receiver : Wire.values()) {
                         link.send(example.getKey() + "-" + receiver, example.getValue());
                     }
@@ -74,11 +96,7 @@ final class ContentExamplesTest {
                 for (var receiver : Wire.values()) {
                     var queue = example.getKey() + "-" + receiver;
                     try (var link = connect(node, receiver)) {
-                        var deliveries = await(queue)
-                                .pollInSameThread()
-                                .pollDelay(Duration.ZERO)
-                                .atMost(Duration.ofMinutes(1))
-                                .until(() -> link.poll(queue), any -> !any.isEmpty());
+                        var deliveries = receive(link, queue);
                         new Oracle(example.getValue(), new Route(0, Set.of(), receiver))
                                 .differences(deliveries.get(0))
                                 .forEach(part -> differences.add(queue + ": " + part + " of " + deliveries));
@@ -89,16 +107,79 @@ final class ContentExamplesTest {
         assertThat(differences).isEmpty();
     }
 
-    private static Link connect(TestNode node, Wire wire) throws Exception {
-        return wire.connect(port -> new InetSocketAddress("127.0.0.1", node.port(port)), TestNode.CREDENTIAL, true);
+    /** Artemis copies a file in pieces, and stops decoding the copy if a section ends with a piece. */
+    @Test
+    void copiesAreCompleteIfASectionEndsWithAPiece(@TempDir Path directory) throws Exception {
+        var rest = PIECE_BYTES - DURABLE.length() / 2;
+        var messages = List.of(
+                amqp(DURABLE + properties(rest) + TEXT),
+                amqp(DURABLE + properties(PIECE_BYTES) + TEXT),
+                amqp(DURABLE + fields(rest) + properties(30) + TEXT));
+        var routes = new ArrayList<Route>();
+        for (var receiver : List.of(Wire.AMQP, Wire.STOMP)) {
+            routes.add(new Route(0, Set.of(Step.DIVERT), receiver));
+            routes.add(new Route(1, Set.of(Step.DIVERT, Step.DEAD_LETTER), receiver));
+        }
+        try (var node = new TestNode(directory, xml -> withRoutes(xml, routes))) {
+            for (var route : routes) {
+                try (var link = (AmqpLink) connect(node, Wire.AMQP)) {
+                    for (var message : messages) {
+                        link.send(route.first(), message);
+                        await().pollInSameThread()
+                                .until(() -> !route.has(Step.DEAD_LETTER) || link.reject(route.rejecting()));
+                    }
+                }
+            }
+
+            node.restartAfter(Duration.ZERO);
+
+            for (var route : routes) {
+                try (var link = connect(node, route.receiver())) {
+                    for (var message : messages) {
+                        assertThat(new Oracle(message, route)
+                                        .differences(receive(link, route.last()).get(0)))
+                                .as("%s", route)
+                                .isEmpty();
+                    }
+                }
+            }
+        }
     }
 
-    private static Specimen amqp(String hex) {
+    private static String withRoutes(String original, List<Route> routes) {
+        var xml = original.replace("CORE,AMQP;", "CORE,AMQP,STOMP;")
+                .replace("</addresses>", "</addresses><diverts></diverts>");
+        for (var route : routes) {
+            xml = xml.replaceFirst("</addresses>", route.addresses() + "$0")
+                    .replaceFirst("</address-settings>", route.addressSettings() + "$0")
+                    .replaceFirst("</diverts>", route.diverts() + "$0");
+        }
+        return xml;
+    }
+
+    private static List<Content> receive(Link link, String queue) {
+        return await(queue)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> link.poll(queue), any -> !any.isEmpty());
+    }
+
+    static Link connect(TestNode node, Wire wire) throws Exception {
+        return connect(node, wire, false);
+    }
+
+    private static Link connect(TestNode node, Wire wire, boolean compresses) throws Exception {
+        return wire.connect(
+                port -> new InetSocketAddress("127.0.0.1", node.port(port)), TestNode.CREDENTIAL, compresses);
+    }
+
+    static Specimen amqp(String hex) {
         var encoded = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
         return new Specimen(Wire.AMQP, AmqpDecoder.message(encoded), encoded, false, false, 0);
     }
 
-    private static Specimen of(Wire sender, Content content) {
+    static Specimen of(Wire sender, Content content) {
         content.parts().putIfAbsent("priority", 4);
         return new Specimen(sender, content, ByteBuffer.allocate(0), true, false, 0);
     }

@@ -115,6 +115,7 @@ final class JmsLink implements Link {
         }
         var content = new Content();
         try {
+            content.put(Content.PROPERTY + Content.NUMBER, message.getObjectProperty(Content.NUMBER));
             for (var names = message.getPropertyNames(); names.hasMoreElements(); ) {
                 var name = (String) names.nextElement();
                 content.putProperty(name, fromJms(message.getObjectProperty(name)));
@@ -127,6 +128,18 @@ final class JmsLink implements Link {
             content.put(Oracle.UNREADABLE, e);
         }
         return List.of(content);
+    }
+
+    /** Returns the number property of the last message that a browser sees. */
+    @Nullable
+    String browseToEnd(String queue) throws JMSException {
+        String last = null;
+        try (var browser = session.createBrowser(session.createQueue(queue))) {
+            for (var messages = browser.getEnumeration(); messages.hasMoreElements(); ) {
+                last = ((Message) messages.nextElement()).getStringProperty(Content.NUMBER);
+            }
+        }
+        return last;
     }
 
     private static @Nullable Object bodyOf(Message message) throws JMSException {

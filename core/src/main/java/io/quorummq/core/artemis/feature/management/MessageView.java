@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.reader.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +69,11 @@ final class MessageView {
         headers.put("expiration", time(message.getExpiration()));
         headers.put("deliveryTime", time(Math.max(ref.getScheduledDeliveryTime(), MessageMapper.dueMillis(message))));
         headers.put("correlationId", text(message.getCorrelationID()));
-        headers.put("replyTo", text(message.getReplyTo()));
-        headers.put("groupId", text(message.getGroupID()));
+        var replyTo = message instanceof AMQPMessage
+                ? message.getReplyTo()
+                : message.getObjectProperty(MessageUtil.REPLYTO_HEADER_NAME);
+        headers.put("replyTo", text(replyTo));
+        headers.put("groupId", text(MessageMetadataReader.groupId(message)));
         if (message instanceof AMQPMessage amqp && amqp.getProperties() != null) {
             headers.put("subject", text(amqp.getProperties().getSubject()));
             headers.put("contentType", text(amqp.getProperties().getContentType()));

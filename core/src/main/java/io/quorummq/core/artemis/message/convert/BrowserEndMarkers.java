@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.client.impl.ClientConsumerImpl;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -25,6 +27,15 @@ final class BrowserEndMarkers {
         private Optional<MessageReference> marker = Optional.empty();
     }
 
+    /** Tells Artemis' marker from a stored message to which its producer gave the same property. */
+    static boolean isMarker(Message message) {
+        return message instanceof ICoreMessage
+                && message.containsProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE)
+                && !message.isDurable()
+                && message.getRefCount() == 0
+                && message.getTimestamp() == 0;
+    }
+
     /** Records that a message is available for the consumer, even if it has to wait for credit. */
     void offered(ServerConsumer consumer) {
         if (consumer.isBrowseOnly()) {
@@ -34,9 +45,7 @@ final class BrowserEndMarkers {
 
     /** Holds back the message and returns true if it is a premature end marker. */
     boolean holdIfPremature(ServerConsumer consumer, MessageReference ref) {
-        if (!consumer.isBrowseOnly()
-                || of(consumer).isAtEnd
-                || !ref.getMessage().containsProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE)) {
+        if (!consumer.isBrowseOnly() || of(consumer).isAtEnd || !isMarker(ref.getMessage())) {
             return false;
         }
         of(consumer).marker = Optional.of(ref);

@@ -62,20 +62,26 @@ public final class ConvertingCallback implements SessionCallback {
     }
 
     private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
+        var isOpenWire = WireFormat.of(consumer) == WireFormat.OPENWIRE;
         MessageReference shown;
         try {
             shown = duplicates.forDelivery(
                     convertedReference(ref, stored, form.of(stored, consumer)), consumer, session);
+            if (isOpenWire) {
+                OpenWireDispatcher.requireEncodable(shown, consumer, session);
+            }
         } catch (Exception | StackOverflowError e) {
             setAside.handleUnconvertible(consumer, ref, e);
             return 0;
         }
-        return WireFormat.of(consumer) == WireFormat.OPENWIRE
+        var size = isOpenWire
                 ? OpenWireDispatcher.dispatch(
                         shown.getMessage(),
                         conversions.transport(),
                         () -> session.sendMessage(shown, consumer, deliveryCount))
                 : session.sendMessage(shown, consumer, deliveryCount);
+        EncodingFailures.take().ifPresent(failure -> setAside.handleUnconvertible(consumer, ref, failure));
+        return size;
     }
 
     private static MessageReference convertedReference(MessageReference ref, Message stored, Message shown) {
@@ -86,8 +92,9 @@ public final class ConvertingCallback implements SessionCallback {
     public int sendLargeMessage(MessageReference ref, ServerConsumer consumer, long bodySize, int deliveryCount) {
         // This path is used only for core messages to core consumers.
         var stored = (ICoreMessage) ref.getMessage();
+        var head = CoreMessageCopier.withoutFalseMarks(stored, CoreMessageCopier::head);
         return session.sendLargeMessage(
-                convertedReference(ref, stored, DeliveryModes.head(stored)), consumer, bodySize, deliveryCount);
+                convertedReference(ref, stored, DeliveryModes.head(head)), consumer, bodySize, deliveryCount);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.client.impl.ClientConsumerImpl;
 import org.apache.activemq.artemis.core.persistence.CoreMessageObjectPools;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
@@ -60,7 +61,9 @@ final class CoreDeliveryConverter implements DeliveryConverter {
     private static ICoreMessage ofCore(ICoreMessage message, WireFormat format) throws IOException {
         var large = LargeCoreBody.of(message, format);
         if (large.isPresent()) {
-            return PreparedMessage.of(large.get().head(), large.get().convert(), format);
+            var head = large.get().head();
+            head.removeProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE);
+            return PreparedMessage.of(head, large.get().convert(), format);
         }
         // The protocol handlers skip a message whose file they fail to read, and a later acknowledgement would delete
         // it.
@@ -70,7 +73,7 @@ final class CoreDeliveryConverter implements DeliveryConverter {
                 && (type == Message.MAP_TYPE || type == Message.STREAM_TYPE || type == Message.OBJECT_TYPE)) {
             CoreEncodingValidator.checkBody(type, loaded.getDataBuffer());
         }
-        return loaded;
+        return CoreMessageCopier.withoutFalseMarks(loaded, CoreMessageCopier::of);
     }
 
     private ICoreMessage ofAmqp(AMQPMessage message, WireFormat format) throws ConversionException, IOException {
@@ -118,6 +121,8 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         // With this property, Artemis would decompress the body to whatever size another property declares.
         converted.removeProperty(Message.HDR_LARGE_COMPRESSED);
         converted.removeProperty(Message.HDR_LARGE_BODY_SIZE);
+        // A client would take the message for an end marker and skip it.
+        converted.removeProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE);
         // STOMP and OpenWire consumers would otherwise see this property.
         converted.removeProperty(InternalProperties.ENQUEUED);
         if (head != null && head.getMessageId() != null) {

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import java.util.function.UnaryOperator;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.client.impl.ClientConsumerImpl;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 
 /** Copies stored core messages so that they can be modified for one consumer. */
@@ -36,6 +38,22 @@ final class CoreMessageCopier {
         var body = stored.getDataBuffer();
         copy.getBodyBuffer().writeBytes(body, body.readableBytes());
         return copy;
+    }
+
+    /** Returns the message, or a corrected copy if a core client would mistake it for a compressed one or for an end marker. */
+    static ICoreMessage withoutFalseMarks(ICoreMessage stored, UnaryOperator<ICoreMessage> copier) {
+        var shown = stored;
+        var compressed = stored.getObjectProperty(Message.HDR_LARGE_COMPRESSED);
+        if (compressed != null && !compressed.equals(false) && !StoredBody.isCompressed(stored)) {
+            shown = copier.apply(shown);
+            shown.removeProperty(Message.HDR_LARGE_COMPRESSED);
+        }
+        if (stored.containsProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE)
+                && !BrowserEndMarkers.isMarker(stored)) {
+            shown = copier.apply(shown);
+            shown.removeProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE);
+        }
+        return shown;
     }
 
     /** Copies a message, omitting the body if it is a large message. */

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.message.OpenWire;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -18,7 +19,10 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.buffers.impl.ChannelBufferWrapper;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.spi.core.remoting.Connection;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 public final class OpenWireDispatcher {
     private static final ThreadLocal<@Nullable PreparedMessage> CURRENT = new ThreadLocal<>();
     private static final AttributeKey<Object> LOCK = AttributeKey.valueOf(OpenWireDispatcher.class, "lock");
+
+    /** Below this size, no header field can exceed the 32,766 bytes of UTF-8 that OpenWire allows. */
+    private static final int SHORT_HEAD_BYTES_MAX = 20_000;
+
+    private static final String CONVERTER =
+            "org.apache.activemq.artemis.core.protocol.openwire.OpenWireMessageConverter";
 
     private OpenWireDispatcher() {}
 
@@ -59,13 +69,46 @@ public final class OpenWireDispatcher {
         });
     }
 
+    /**
+     * Encodes the head of a message on trial where {@link #dispatch} would not contain a failure. Artemis counts a message with an
+     * overlong field as sent, and cancels the timeout of a consumer without prefetch before it converts a message.
+     */
+    static void requireEncodable(MessageReference ref, ServerConsumer consumer, SessionCallback session)
+            throws ReflectiveOperationException {
+        var message = ref.getMessage().toCore();
+        var receiver = consumer.getProtocolData();
+        if (message.getHeadersAndPropertiesEncodeSize() <= SHORT_HEAD_BYTES_MAX
+                && (int) call(call(receiver, "getInfo"), "getPrefetchSize") > 0) {
+            return;
+        }
+        var head = CoreMessageCopier.withoutBody(message).setType(Message.DEFAULT_TYPE);
+        head.removeProperty(Message.HDR_LARGE_COMPRESSED);
+        head.getBodyBuffer().writeByte((byte) 0);
+        var format = call(call(call(session, "getConnection"), "wireFormat"), "copy");
+        var converter = Arrays.stream(Class.forName(CONVERTER).getMethods())
+                .filter(method -> method.getName().equals("createMessageDispatch"))
+                .findAny()
+                .orElseThrow();
+        try {
+            encode(format, converter.invoke(null, ref, head, format, receiver, null, 0L), (byte) 0);
+        } catch (InvocationTargetException e) {
+            throw new IllegalArgumentException("OpenWire cannot encode the headers or properties: " + e.getCause(), e);
+        }
+    }
+
     static int dispatch(Message message, Connection transport, IntSupplier send) {
         CURRENT.set(message instanceof PreparedMessage prepared ? prepared : null);
         try {
             // With openwireMaxPacketChunkSize, Artemis writes a message in chunks, between which no other may be
             // written.
             synchronized (lockOf(transport)) {
-                return send.getAsInt();
+                var size = send.getAsInt();
+                // Artemis returns a size even if the connection is closed, and none for the marker that ends a pull.
+                if (size == 0 && !BrowserEndMarkers.isMarker(message)) {
+                    EncodingFailures.report(new IllegalArgumentException(
+                            "the OpenWire converter failed; the preceding warning has the reason"));
+                }
+                return size;
             }
         } finally {
             CURRENT.remove();

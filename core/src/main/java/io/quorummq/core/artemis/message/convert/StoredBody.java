@@ -4,10 +4,12 @@ package io.quorummq.core.artemis.message.convert;
 import io.netty.buffer.ByteBufInputStream;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.InflaterInputStream;
+import java.util.zip.ZipException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQPropertyConversionException;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
@@ -26,7 +28,7 @@ public final class StoredBody {
     /** Returns how many bytes Artemis loads into memory to read the body, which is none for an ordinary message. */
     public static long unreadBytes(Message message) {
         var stored = message.isLargeMessage() ? message.getWholeMessageSize() : 0;
-        return isCompressed(message) ? Math.max(stored, inflatedBytes(message)) : stored;
+        return isMarkedAsCompressed(message) ? Math.max(stored, inflatedBytes(message)) : stored;
     }
 
     /** Returns whether a conversion failed because of the disk. Artemis has no exception type for that. */
@@ -40,8 +42,23 @@ public final class StoredBody {
         return false;
     }
 
-    /** Like Artemis, accepts the property as a boolean or a string. */
+    /** Reads the start of a marked body, because any producer can set the mark. */
     static boolean isCompressed(Message message) {
+        if (!isMarkedAsCompressed(message) || (!message.isLargeMessage() && inflatedBytes(message) == 0)) {
+            return false;
+        }
+        try (var in = new InflaterInputStream(openStored(message))) {
+            in.readNBytes(1);
+            return true;
+        } catch (ZipException | EOFException plain) {
+            return false;
+        } catch (IOException ofDisk) {
+            return true; // The caller's own read reports the failure.
+        }
+    }
+
+    /** Like Artemis, accepts the property as a boolean or a string. */
+    private static boolean isMarkedAsCompressed(Message message) {
         return message instanceof ICoreMessage
                 && Boolean.parseBoolean(String.valueOf(message.getObjectProperty(Message.HDR_LARGE_COMPRESSED)));
     }
@@ -66,11 +83,14 @@ public final class StoredBody {
 
     /** Opens the decompressed body of a core message, or all sections of a large AMQP message. */
     static DataInputStream open(Message message) throws IOException {
-        var stored = message instanceof LargeServerMessage large
+        return open(openStored(message), isCompressed(message));
+    }
+
+    private static InputStream openStored(Message message) throws IOException {
+        return message instanceof LargeServerMessage large
                 ? new FileInput(large)
                 : new ByteBufInputStream(
                         message.toCore().getReadOnlyBodyBuffer().byteBuf());
-        return open(stored, isCompressed(message));
     }
 
     static DataInputStream open(InputStream bytes, boolean isCompressed) {

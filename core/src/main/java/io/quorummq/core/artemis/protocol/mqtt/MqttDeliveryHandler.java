@@ -9,6 +9,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.artemis.feature.remote.MqttShards;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.DeferredWriter;
+import io.quorummq.core.artemis.message.convert.EncodingFailures;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
@@ -147,12 +148,18 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
                 consumer.individualCancel(ref.getMessageID(), false);
                 return 1;
             }
-            var packet = encoder.encode(ref.getMessage().toCore(), subscription, deliveryCount > 1);
+            MqttPublishMessage packet;
+            try {
+                packet = encoder.encode(ref.getMessage().toCore(), subscription, deliveryCount > 1);
+            } catch (RuntimeException e) {
+                EncodingFailures.report(e);
+                return 0;
+            }
             // MQTT treats a message that exceeds the client's maximum packet size as delivered.
             var isDelivered = packet == null || packet.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE;
             if (packet != null) {
                 var delivery = new OutgoingPackets.Delivery(consumer, ref.getMessageID(), keyOf(ref, consumer));
-                waiting.add(new PendingPublish(MqttMetadata.addTo(packet, ref.getMessage(), artemis), delivery));
+                waiting.add(new PendingPublish(packet, delivery));
                 sendWaiting();
             }
             if (isDelivered) {

@@ -71,6 +71,12 @@ final class PublishEncoder {
             packet.release();
             return null;
         }
+        try {
+            packet = MqttMetadata.addTo(packet, message, artemis);
+        } catch (RuntimeException e) {
+            payload.release();
+            throw e;
+        }
         if (alias > 0) {
             aliases.put(topic, alias);
         }
@@ -117,7 +123,8 @@ final class PublishEncoder {
 
     private MqttProperties propertiesOf(Message message) {
         var properties = new MqttProperties();
-        if (message.getObjectProperty(MQTTUtil.MQTT_PAYLOAD_FORMAT_INDICATOR_KEY) instanceof Number format) {
+        if (message.getObjectProperty(MQTTUtil.MQTT_PAYLOAD_FORMAT_INDICATOR_KEY) instanceof Number format
+                && (format.intValue() == 0 || format.intValue() == 1)) {
             addInteger(MqttPropertyType.PAYLOAD_FORMAT_INDICATOR, format.intValue(), properties);
         }
         addString(MqttPropertyType.CONTENT_TYPE, message.getStringProperty(MQTTUtil.MQTT_CONTENT_TYPE_KEY), properties);
@@ -125,10 +132,12 @@ final class PublishEncoder {
                 MqttPropertyType.RESPONSE_TOPIC,
                 message.getStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY),
                 properties);
-        if (message.getObjectProperty(MQTTUtil.MQTT_CORRELATION_DATA_KEY) instanceof byte[] data) {
+        if (message.getObjectProperty(MQTTUtil.MQTT_CORRELATION_DATA_KEY) instanceof byte[] data
+                && data.length <= MQTTUtil.TWO_BYTE_INT_MAX) {
             properties.add(new MqttProperties.BinaryProperty(MqttPropertyType.CORRELATION_DATA.value(), data));
         }
-        MqttFields.orderedUserProperties(message)
+        MqttFields.orderedUserProperties(message).stream()
+                .filter(pair -> isEncodable(pair.getKey()) && isEncodable(pair.getValue()))
                 .forEach(pair -> properties.add(new MqttProperties.UserProperty(pair.getKey(), pair.getValue())));
         var ids = artemis.state().getMatchingSubscriptionIdentifiers(message.getAddress());
         if (ids != null) {
@@ -143,12 +152,17 @@ final class PublishEncoder {
         return properties;
     }
 
+    /** A producer of another protocol can set the properties that hold MQTT's fields to values that would corrupt the packet. */
+    private static boolean isEncodable(String text) {
+        return ByteBufUtil.utf8Bytes(text) <= MQTTUtil.TWO_BYTE_INT_MAX && text.indexOf(0) < 0;
+    }
+
     private static void addInteger(MqttPropertyType type, int value, MqttProperties to) {
         to.add(new MqttProperties.IntegerProperty(type.value(), value));
     }
 
     private static void addString(MqttPropertyType type, @Nullable String value, MqttProperties to) {
-        if (value != null) {
+        if (value != null && isEncodable(value)) {
             to.add(new MqttProperties.StringProperty(type.value(), value));
         }
     }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.message.convert.EncodingFailures;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Objects;
@@ -257,7 +258,13 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     @Override
     public StompFrame createMessageFrame(
             ICoreMessage message, StompSubscription subscription, ServerConsumer consumer, int deliveryCount) {
-        return Objects.requireNonNull(client).frames().create(message, subscription, consumer, deliveryCount);
+        var frames = Objects.requireNonNull(client).frames();
+        try {
+            return frames.create(message, subscription, consumer, deliveryCount);
+        } catch (RuntimeException e) {
+            EncodingFailures.report(e);
+            throw e;
+        }
     }
 
     private @Nullable StompFrame respond(Command command) {

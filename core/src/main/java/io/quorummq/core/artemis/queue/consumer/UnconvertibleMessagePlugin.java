@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.consumer;
 
+import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHandler, ActiveMQServerMessagePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(UnconvertibleMessagePlugin.class);
+    private static final int REASON_CHARACTERS_MAX = 300;
 
     private final ActiveMQServer server;
     private final InstantSource clock;
@@ -65,7 +67,7 @@ public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHan
                     isOfDisk
                             ? "cannot be read from the disk and is"
                             : "cannot be converted for a consumer and will be dead-lettered or",
-                    reason.toString());
+                    LineSanitizer.of(reason.toString(), REASON_CHARACTERS_MAX));
             consumer.metricsAcknowledge(ref, null);
             if (isOfDisk || !isDeadLettered(queue, ref)) {
                 ConsumerRejections.reject(consumer, ref);

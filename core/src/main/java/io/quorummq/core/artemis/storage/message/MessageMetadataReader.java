@@ -74,7 +74,7 @@ public final class MessageMetadataReader {
         if (message.getExpiration() > 0) {
             metadata.expiration(Instant.ofEpochMilli(message.getExpiration()));
         }
-        metadata.groupId(text(message.getGroupID()));
+        metadata.groupId(text(groupId(message)));
         if (message instanceof AMQPMessage amqp) {
             readAmqp(amqp);
         } else {
@@ -181,6 +181,11 @@ public final class MessageMetadataReader {
                         ? AMQPMessageIdHelper.INSTANCE.toMessageIdString(new Binary(bytes))
                         : stored);
         return id != null && !isRequest && id.startsWith(ULONG_ID) ? id.substring(ULONG_ID.length()) : id;
+    }
+
+    /** Returns the group id, to which a core producer can give any type. */
+    public static @Nullable Object groupId(Message message) {
+        return message instanceof AMQPMessage ? message.getGroupID() : message.getObjectProperty(Message.HDR_GROUP_ID);
     }
 
     /** Returns the JMS or AMQP message id, without decoding the properties of an AMQP message. */

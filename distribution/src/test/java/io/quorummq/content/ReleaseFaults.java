@@ -18,14 +18,12 @@ final class ReleaseFaults {
         var content = message.content();
         var isCompressedStream =
                 message.sender() == Wire.OPENWIRE && message.isCompressed() && content.body() instanceof List;
-        var isMarkedAsCompressed = content.properties().keySet().stream().anyMatch(name -> name.startsWith("_AMQ"));
         var mayNotBeStored =
                 !message.isDurable() && (message.sender() == Wire.AMQP || isUpTo(ReleaseFixtures.V0_3_0, release));
         var takesAddressFromTo = message.delayMillis() > 0
                 && message.encoded().limit() > Oracle.LARGE_BYTES
                 && content.parts().containsKey("to");
-        return (isUpTo(ReleaseFixtures.V0_4_0, release)
-                        && (isCompressedStream || isMarkedAsCompressed || mayNotBeStored))
+        return (isUpTo(ReleaseFixtures.V0_4_0, release) && (isCompressedStream || mayNotBeStored))
                 || (isUpTo(ReleaseFixtures.V0_3_0, release) && takesAddressFromTo);
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.model.Client.RejectedException;
 import io.quorummq.queues.TestNode;
+import io.quorummq.testing.LongGroup;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -20,12 +21,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends each property name that Artemis reserves with values of types that Artemis does not expect. */
-@Tag("slow")
+@LongGroup.Clients
 @SuppressWarnings("try") // See Link.
 final class ReservedNamesTest {
     private static final List<String> CONSTANTS = List.of(
@@ -82,6 +82,9 @@ final class ReservedNamesTest {
             }
             softly.assertThatCode(() -> receive(node, Wire.REST, "expired"))
                     .as("expiry")
+                    .doesNotThrowAnyException();
+            softly.assertThatCode(() -> receive(node, Wire.OPENWIRE, "pulled?consumer.prefetchSize=0"))
+                    .as("OpenWire without prefetch")
                     .doesNotThrowAnyException();
             softly.assertAll();
         }
@@ -162,7 +165,7 @@ final class ReservedNamesTest {
                 var messages = link.poll(queue);
                 if (messages.isEmpty()) {
                     emptyPolls++;
-                    removeDeadLetters(deadLetters, queue, missing);
+                    removeDeadLetters(deadLetters, queue.replaceFirst("\\?.*", ""), missing);
                 }
                 messages.forEach(message -> missing.remove(message.number()));
             }
@@ -179,21 +182,21 @@ final class ReservedNamesTest {
 
     /** Diverts each message to one queue for each protocol, and to one in which it expires. */
     private static String withQueues(String xml) {
-        var targets = new ArrayList<>(List.of("expiring"));
+        var targets = new ArrayList<>(List.of("pulled"));
+        List.of(Wire.values()).forEach(wire -> targets.add(wire.name()));
         var queues = new ArrayList<>(List.of("all", "expiring", "expired", "expired-dead"));
         var settings = new StringBuilder("<address-setting match='expiring'><expiry-address>expired</expiry-address>"
                 + "<expiry-delay>1</expiry-delay></address-setting>");
-        for (var wire : Wire.values()) {
-            targets.add(wire.name());
-            queues.addAll(List.of(wire.name(), wire + "-dead"));
+        for (var target : targets) {
+            queues.addAll(List.of(target, target + "-dead"));
             settings.append(
                     "<address-setting match='%s'><dead-letter-address>%<s-dead</dead-letter-address></address-setting>"
-                            .formatted(wire));
+                            .formatted(target));
         }
         var addresses = queues.stream()
                 .map("<address name='%s'><anycast><queue name='%<s'/></anycast></address>"::formatted)
                 .toList();
-        var divert = "<diverts><divert name='copies'><address>all</address><forwarding-address>"
+        var divert = "<diverts><divert name='copies'><address>all</address><forwarding-address>expiring,"
                 + String.join(",", targets) + "</forwarding-address><exclusive>true</exclusive></divert></diverts>";
         return xml.replace("CORE,AMQP;", "CORE,AMQP,OPENWIRE,STOMP,MQTT;")
                 .replace("</address-settings>", settings + "</address-settings>" + divert)

@@ -9,11 +9,13 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.thread.Threads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -117,7 +119,10 @@ final class UnreadableDefinitionsTest {
         }
 
         engine.restart();
-        topics.publish("news", "after");
+        // The publisher's thread matches the filters. Whether one overflows a large stack depends on the compiler.
+        var publish = new FutureTask<>(() -> topics.publish("news", "after"), null);
+        Threads.startWithStack("publisher", 1 << 20, publish);
+        publish.get();
 
         assertThat(reported()).containsExactlyInAnyOrder("filter invalid [queue]", "filter overflowing [queue]");
         assertThat(server().queueQuery(SimpleString.of("invalid"))

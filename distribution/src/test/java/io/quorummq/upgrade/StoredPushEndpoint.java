@@ -2,12 +2,15 @@
 package io.quorummq.upgrade;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The endpoint of the push subscription in the stored data. It accepts and records every request. */
@@ -15,8 +18,13 @@ final class StoredPushEndpoint implements AutoCloseable {
     private final List<Post> posts = new CopyOnWriteArrayList<>();
     private final HttpServer server;
 
-    StoredPushEndpoint(int port) throws IOException {
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+    StoredPushEndpoint(int port) {
+        // The port is fixed, and can be busy for a moment. A process that another test is starting shares the previous
+        // listener's descriptor until it executes its program.
+        server = await().pollInSameThread()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreException(BindException.class)
+                .until(() -> HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0), Objects::nonNull);
         server.createContext("/hook", exchange -> {
             try (exchange) {
                 var body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);

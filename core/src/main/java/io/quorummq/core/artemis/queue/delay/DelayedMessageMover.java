@@ -27,7 +27,7 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -256,8 +256,8 @@ final class DelayedMessageMover {
         }
         var copy = copyOf(original);
         DelayTicket.detachFrom(copy);
-        if (copy instanceof AMQPLargeMessage && copy.getScheduledDeliveryTime() > ticket.due()) {
-            // A divert before release 0.4.0 has left the delay relative, so it would start again in every copy.
+        if (copy instanceof AMQPMessage && copy.getScheduledDeliveryTime() > ticket.due()) {
+            // Earlier releases have stored some delays in their relative form, which would start again in every copy.
             copy.setScheduledDeliveryTime(ticket.due());
             MessageEncoding.update(copy);
         }

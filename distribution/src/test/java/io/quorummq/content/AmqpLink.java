@@ -86,7 +86,10 @@ final class AmqpLink implements Link {
         if (delivery == null) {
             return List.of();
         }
-        var bytes = ByteBuffer.wrap(delivery.rawInputStream().readAllBytes());
+        ByteBuffer bytes;
+        try (var in = delivery.rawInputStream()) {
+            bytes = ByteBuffer.wrap(in.readAllBytes());
+        }
         delivery.accept();
         try {
             return List.of(AmqpDecoder.message(bytes));

@@ -23,7 +23,7 @@ final class Oracle {
     static final String UNREADABLE = "unreadable";
 
     /** A little less than the sizes of a large message, and of the fields that HTTP and MQTT consumers get. */
-    static final int LARGE_BYTES = 100_000;
+    private static final int LARGE_BYTES = 100_000;
 
     private static final int FIELD_BYTES = 60_000;
 

@@ -20,11 +20,7 @@ final class ReleaseFaults {
                 message.sender() == Wire.OPENWIRE && message.isCompressed() && content.body() instanceof List;
         var mayNotBeStored =
                 !message.isDurable() && (message.sender() == Wire.AMQP || isUpTo(ReleaseFixtures.V0_3_0, release));
-        var takesAddressFromTo = message.delayMillis() > 0
-                && message.encoded().limit() > Oracle.LARGE_BYTES
-                && content.parts().containsKey("to");
-        return (isUpTo(ReleaseFixtures.V0_4_0, release) && (isCompressedStream || mayNotBeStored))
-                || (isUpTo(ReleaseFixtures.V0_3_0, release) && takesAddressFromTo);
+        return isUpTo(ReleaseFixtures.V0_4_0, release) && (isCompressedStream || mayNotBeStored);
     }
 
     /** Returns whether the release may change a part when it encodes an AMQP message again. */

@@ -21,6 +21,7 @@ import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Turns messages into the PUBLISH packets of one connection, without packet ids. The class is not thread-safe. */
@@ -44,8 +45,7 @@ final class PublishEncoder {
         var qos = MqttQoS.valueOf(Math.min(option.qos().value(), qosOf(message)));
         var isRetained = message.containsProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY)
                 || (option.isRetainAsPublished() && message.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY));
-        var topic = MQTTUtil.getMqttTopicFromCoreAddress(
-                Objects.toString(message.getAddress(), ""), artemis.session().getWildcardConfiguration());
+        var topic = topicOf(message, subscription);
         var properties = artemis.isMqtt5() ? propertiesOf(message) : null;
         var alias = aliasFor(topic);
         if (properties != null && alias > 0) {
@@ -77,6 +77,21 @@ final class PublishEncoder {
             aliases.put(topic, alias);
         }
         return packet;
+    }
+
+    /**
+     * A filter without wildcards matches only itself. The address is less reliable, because releases before 0.4.0 have replaced
+     * some with the AMQP field {@code to}, which can be any text.
+     */
+    private String topicOf(Message message, SubscriptionItem subscription) {
+        var filter = MQTTUtil.decomposeSharedSubscriptionTopicFilter(CompositeAddress.extractAddressName(
+                        subscription.getSubscription().topicFilter()))
+                .getB();
+        var wildcards = artemis.session().getWildcardConfiguration();
+        var topic = MQTTUtil.getMqttTopicFromCoreAddress(Objects.toString(message.getAddress(), ""), wildcards);
+        return topic.equals(filter) || wildcards.isWild(MQTTUtil.getCoreAddressFromMqttTopic(filter, wildcards))
+                ? topic
+                : filter;
     }
 
     /** A message from another protocol gets the QoS of the subscription. */

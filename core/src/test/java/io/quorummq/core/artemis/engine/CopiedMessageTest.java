@@ -10,7 +10,11 @@ import jakarta.jms.TextMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.apache.qpid.protonj2.client.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +83,34 @@ final class CopiedMessageTest {
             TestEngine.now(engine.broker().rewind(expired, since));
 
             assertThat(engine.take("expired", 2)).extracting(String::length).containsExactly(10, 200_000);
+        }
+    }
+
+    /** Earlier releases have stored such messages, which is why this one bypasses the rules for producers. */
+    @Test
+    void storedRelativeDelayEndsInAPagingQueue(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.inMemory(home)) {
+            engine.create();
+            engine.gate().getPagingStore().startPaging();
+            engine.gate().getPagingStore().disableCleanup();
+            var message = AMQPStandardMessage.createMessage(
+                    0,
+                    0,
+                    null,
+                    null,
+                    null,
+                    null,
+                    Map.of(AMQPMessageSupport.SCHEDULED_DELIVERY_DELAY, 1500L),
+                    null,
+                    null,
+                    new AmqpValue("late"));
+            message.setDurable(true).setAddress("orders").reencode();
+            var server = engine.running().server();
+
+            server.getPostOffice()
+                    .route(message.setMessageID(server.getStorageManager().generateID()), false);
+
+            assertThat(engine.take("orders", 1)).containsExactly("late");
         }
     }
 

@@ -26,6 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -130,6 +133,21 @@ final class MqttDeliveryTest {
             await().atMost(Duration.ofMinutes(1)).until(() -> received.contains("last"));
             assertThat(received.subList(0, received.indexOf("last"))).isEqualTo(sent);
         }
+    }
+
+    @Test
+    void messageThatWasStoredWithAnotherAddressHasAValidTopic() throws Exception {
+        var subscriber = mqtt.subscriber("misaddressed");
+        var wildcard = mqtt.subscriber("misaddressed/#");
+        var server = mqtt.engine.running().server();
+        var message = new CoreMessage(server.getStorageManager().generateID(), 100).setAddress("any+text");
+        var context = new RoutingContextImpl(null);
+        context.setAddress(SimpleString.of("misaddressed"));
+
+        server.getPostOffice().route(message, context, false);
+
+        assertThat(subscriber.receive().variableHeader().topicName()).isEqualTo("misaddressed");
+        assertThat(wildcard.receive().variableHeader().topicName()).matches("any.?_text");
     }
 
     @Test

@@ -88,10 +88,12 @@ final class PublishEncoder {
                         subscription.getSubscription().topicFilter()))
                 .getB();
         var wildcards = artemis.session().getWildcardConfiguration();
+        if (!wildcards.isWild(MQTTUtil.getCoreAddressFromMqttTopic(filter, wildcards))) {
+            return filter;
+        }
         var topic = MQTTUtil.getMqttTopicFromCoreAddress(Objects.toString(message.getAddress(), ""), wildcards);
-        return topic.equals(filter) || wildcards.isWild(MQTTUtil.getCoreAddressFromMqttTopic(filter, wildcards))
-                ? topic
-                : filter;
+        // A client closes its connection if a topic is empty or has one of these characters.
+        return topic.isEmpty() ? "_" : topic.replace('+', '_').replace('#', '_').replace('\0', '_');
     }
 
     /** A message from another protocol gets the QoS of the subscription. */

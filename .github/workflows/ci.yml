@@ -47,9 +47,11 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # In a container, HOME is not the account's home directory, which Java would use.
+      - run: echo "MAVEN_OPTS=-Duser.home=$HOME" >>"$GITHUB_ENV"
       - uses: actions/cache@v4
         with:
-          path: /root/.m2/repository
+          path: ~/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - if: matrix.level == 'gate'

@@ -21,6 +21,7 @@ case $1 in
     0.2.0) level=3 offset=3910 raft_port=16421 push_port=16430 ;;
     0.3.0) level=4 offset=3890 raft_port=16441 push_port=16450 ;;
     0.4.0) level=5 offset=3880 raft_port=16464 push_port=16470 ;;
+    *) echo "make.sh: add the feature level and the ports of version $1 to this script" >&2 && exit 2 ;;
 esac
 mqtt_client=$HOME/.m2/repository/org/eclipse/paho/org.eclipse.paho.client.mqttv3/1.2.5/org.eclipse.paho.client.mqttv3-1.2.5.jar
 

@@ -132,8 +132,7 @@ final class StoredSitesIT {
                     StandardCopyOption.REPLACE_EXISTING);
         }
         var restored = start(current, "restored");
-        awaitAllShards(restored);
-        assertSucceeds(restored, "cluster", "resume");
+        awaitSuccess(restored, "cluster", "resume");
         // Resuming restarts the engine of each shard.
         awaitAllShards(restored);
     }

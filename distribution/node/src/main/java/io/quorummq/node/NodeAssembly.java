@@ -251,7 +251,7 @@ final class NodeAssembly {
                         management.propagation(),
                         peers,
                         node.scheduler()),
-                new RestorePause(shards),
+                new RestorePause(shards, layout, node.scheduler()),
                 new OutboxCommandHandler(shards, layout, level),
                 new RemoteConsumerService(self, shards, layout, level));
     }

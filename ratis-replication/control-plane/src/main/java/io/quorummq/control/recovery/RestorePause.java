@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.recovery;
 
+import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.CommandType;
@@ -11,15 +12,20 @@ import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.Futures;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.archive.PointInTimeRestore;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** Reports and ends the pause with which a cluster starts after a restore to a point in time. */
-public record RestorePause(Shards shards) implements NodeService {
+public record RestorePause(Shards shards, ReplicatedLayout layout, Scheduler scheduler) implements NodeService {
+    private static final Duration POLL_PERIOD = Duration.ofMillis(50);
+    private static final Duration OPENING_MAX = Duration.ofSeconds(20);
+
     /** Responds whether the shard was paused. */
     private static final CommandType<Empty, Boolean> RESUME_SHARD = CommandType.writing(
             "shard-resume", Target.SHARD_LEADER, Empty.class, Boolean.class, Duration.ofSeconds(30));
@@ -32,16 +38,27 @@ public record RestorePause(Shards shards) implements NodeService {
     @Override
     public List<CommandHandler<?, ?>> commands() {
         return List.of(
-                CommandHandler.of(AdminCommands.RESUME, (request, context) -> resumeAll()),
+                CommandHandler.of(AdminCommands.RESUME, (request, context) -> resumeAll(context)),
                 CommandHandler.of(RESUME_SHARD, (request, context) -> resume(context)));
     }
 
-    /** Shard 0 comes last, because the others may need it while their new leaders start. */
-    private CompletableFuture<Boolean> resumeAll() {
-        var others = shards.dataShards().stream()
-                .map(shard -> shard.commands().execute(Call.of(RESUME_SHARD)))
-                .toList();
-        return Futures.allOf(others)
+    /**
+     * Runs on the leader of shard 0, whose layout is current although it may not have opened every shard yet. Shard 0 comes
+     * last, because the others may need it while their new leaders start.
+     */
+    private CompletableFuture<Boolean> resumeAll(CommandContext context) {
+        if (context.shard().serving().isEmpty()) {
+            return context.shard()
+                    .commands()
+                    .forward(context.request())
+                    .thenApply(AdminCommands.RESUME::decodeResponse);
+        }
+        var count = layout.current().shardCount();
+        return scheduler
+                .poll(() -> shards.all().size() >= count, POLL_PERIOD, OPENING_MAX)
+                .thenCompose(areOpen -> Futures.allOf(IntStream.range(1, count)
+                        .mapToObj(shard -> shards.execute(shard, Call.of(RESUME_SHARD)))
+                        .toList()))
                 .thenCompose(werePaused -> shards.execute(0, Call.of(RESUME_SHARD))
                         .thenApply(wasPaused -> wasPaused || werePaused.contains(true)));
     }

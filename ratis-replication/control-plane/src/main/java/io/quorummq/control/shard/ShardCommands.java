@@ -95,7 +95,8 @@ public final class ShardCommands implements PeerService {
                 : forward(request);
     }
 
-    private CompletableFuture<byte[]> forward(ClusterRequest request) {
+    /** Sends a request to the leader, or fails if there is no other leader or the request has been forwarded before. */
+    public CompletableFuture<byte[]> forward(ClusterRequest request) {
         var leader = shard.otherLeader();
         if (leader.isEmpty() || request.arguments().containsKey(FORWARDED)) {
             return reject(shard.noLeaderMessage());

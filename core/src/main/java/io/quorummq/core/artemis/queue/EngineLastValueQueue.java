@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Extends Artemis' last-value queue with the operator's pause, a quarantine, and selectors that run in linear time. */
 final class EngineLastValueQueue extends LastValueQueue implements PausableQueue, QuarantiningQueue, ReadAheadOverhead {
     private final Quarantine quarantine;
-    private final boolean isPausedAfterRestore;
+    private final boolean isPausedByEngine;
     private volatile boolean isPausedByOperator;
 
     EngineLastValueQueue(
@@ -40,7 +41,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
                 server.getExecutorFactory().getExecutor(),
                 server,
                 factory);
-        this.isPausedAfterRestore = context.pauses(configuration);
+        this.isPausedByEngine = context.pauses(configuration);
         this.quarantine = new Quarantine(this, server, context);
     }
 
@@ -78,11 +79,31 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
 
     @Override
     public int deleteMatchingReferences(int flushLimit, @Nullable Filter filter, AckReason reason) throws Exception {
+        var discarded = new AtomicInteger();
+        if (filter == null && getPageSubscription() != null) {
+            DepageLock.runWithLock(this, () -> discarded.set(discardUnreadableOnPages()));
+        }
         // Artemis would fail at an unreadable message that is still on its page.
         var readable = new PredicateMessageFilter(
                 message -> quarantine.isReadable(message) && (filter == null || filter.match(message)));
         return super.deleteMatchingReferences(flushLimit, readable, reason)
-                + (filter == null ? quarantine.discardAll() : 0);
+                + (filter == null ? discarded.get() + quarantine.discardAll() : 0);
+    }
+
+    private int discardUnreadableOnPages() {
+        var discarded = 0;
+        try (var pages = getPageSubscription().iterator()) {
+            while (pages.hasNext()) {
+                var ref = pages.next();
+                if (quarantine.holdIfUnreadable(ref)) {
+                    pages.remove();
+                    discarded += quarantine.discard(ref.getMessageID()) ? 1 : 0;
+                }
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to delete the unreadable messages of queue " + getName(), e);
+        }
+        return discarded;
     }
 
     @Override
@@ -117,12 +138,12 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean isPaused() {
-        return isPausedByOperator || isPausedAfterRestore || super.isPaused();
+        return isPausedByOperator || isPausedByEngine || super.isPaused();
     }
 
     @Override
     public boolean isAutoDelete() {
-        return !isPausedByOperator && !isPausedAfterRestore && super.isAutoDelete();
+        return !isPausedByOperator && !isPausedByEngine && super.isAutoDelete();
     }
 
     /** Does nothing; see {@link GateQueue#deleteQueue()}. */

@@ -258,6 +258,30 @@ final class QuarantineTest {
     }
 
     @Test
+    void purgeOfALastValueQueueDeletesTheUnreadableMessagesOnItsPages() throws Exception {
+        try (var engine = TestEngine.paging(home)) {
+            var queue = engine.engine()
+                    .server()
+                    .createQueue(QueueConfiguration.of("prices")
+                            .setRoutingType(RoutingType.ANYCAST)
+                            .setLastValueKey("key"));
+            queue.pause();
+            queue.getPagingStore().startPaging();
+            try (var client = new AmqpClient(engine)) {
+                for (var key : List.of(1, "a", 2, 3, "b")) {
+                    client.send("prices", Message.create("price").durable(true).property("key", key));
+                }
+            }
+            assertThat(((QuarantiningQueue) queue).quarantine().count()).isZero();
+
+            assertThat(queue.deleteAllReferences()).isEqualTo(5);
+
+            engine.restart();
+            await().until(() -> engine.engine().server().locateQueue("prices").getMessageCount() == 0);
+        }
+    }
+
+    @Test
     void malformedPropertiesAreRejectedWhenTheyAreSent() throws Exception {
         var malformed = join(NestedAmqp.mapSection(NestedAmqp.PROPERTIES, hex("4f")), hex(NestedAmqp.VALUE + "40"));
         try (var engine = TestEngine.inMemory(home);

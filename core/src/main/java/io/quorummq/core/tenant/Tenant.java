@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.tenant;
 
+import io.quorummq.core.CmqError;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,8 @@ import java.util.Set;
  */
 public record Tenant(
         TenantName name, Map<Quota, Long> limits, long createdMillis, int shard, boolean isSpread, NameRanges ranges) {
+    private static final long UNREADABLE = -1;
+
     public Tenant {
         limits = Map.copyOf(limits);
         isSpread = isSpread || !ranges.isEmpty();
@@ -28,6 +31,24 @@ public record Tenant(
 
     public Tenant(TenantName name, Map<Quota, Long> limits) {
         this(name, limits, 0, 0);
+    }
+
+    /** Returns the placeholder for a record that its shard cannot read. Only its name is meaningful. */
+    public static Tenant unreadable(TenantName name) {
+        return new Tenant(name, Map.of(), UNREADABLE, 0);
+    }
+
+    public boolean isUnreadable() {
+        return createdMillis == UNREADABLE;
+    }
+
+    /** Returns this record, or throws {@code CmqException} if it is a placeholder. */
+    public Tenant requireReadable() {
+        if (isUnreadable()) {
+            throw CmqError.INTERNAL_ERROR.explained("tenant " + name
+                    + " is disabled, because its stored record cannot be read: see 'quorummq cluster status'");
+        }
+        return this;
     }
 
     /** Returns a copy with only the name, the creation time and the home, which is what other shards need to know. */

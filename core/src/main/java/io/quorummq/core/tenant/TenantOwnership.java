@@ -16,7 +16,7 @@ public interface TenantOwnership {
     /** Returns the number of this shard. */
     int shard();
 
-    /** Returns all records, including those of the default tenant and of tenants that other shards own. */
+    /** Returns all records, including those of the default tenant and of tenants that other shards own, and placeholders. */
     List<Tenant> records();
 
     Optional<Tenant> find(TenantName name);
@@ -71,6 +71,9 @@ public interface TenantOwnership {
      * @return whether the record was stored, in which case the engine must be restarted
      */
     CompletionStage<Boolean> restorePart(Tenant tenant);
+
+    /** Replaces the tenant's record if it is {@linkplain Tenant#unreadable unreadable}. The shard's next leader uses the new one. */
+    CompletionStage<Void> repair(Tenant tenant);
 
     /** Replaces the limits in the record of a part with those in the record of the tenant's home. Has no effect on the
      * home itself, or unless this shard owns a part of the same tenant, and stores nothing if the limits are equal.

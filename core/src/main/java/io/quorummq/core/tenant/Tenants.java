@@ -38,7 +38,8 @@ public interface Tenants {
 
     /**
      * Creates a tenant on shard 0. Fails if the name is taken or is the first word of an existing address. If another
-     * shard is to own the tenant, only the record is stored. A creation time of 0 stands for now.
+     * shard is to own the tenant, only the record is stored. A creation time of 0 stands for now. An unreadable record
+     * is replaced, as by {@link TenantOwnership#repair}.
      */
     CompletionStage<Void> create(Tenant tenant);
 

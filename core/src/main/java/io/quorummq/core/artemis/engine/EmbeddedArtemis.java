@@ -159,20 +159,23 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var queues = context.queues();
         var accounts = security.accounts();
         var permissions = new CallerPermissions(server, security);
-        var creationTimes = new QueueCreationTimes(server);
+        var unreadable = context.unreadableItems();
+        var creationTimes = new QueueCreationTimes(server, unreadable);
         var limits = new ResourceLimitEngine(server, settings.limits(), alarm, context.clock(), queues.deferred());
-        var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues(), queues.deferred());
+        var tenants = new TenantEngine(
+                server, security.owners(), context.totals(), limits.queues(), queues.deferred(), unreadable);
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
-        var delivery = new DeliverySettings(server, context.level());
+        var delivery = new DeliverySettings(server, context.level(), unreadable);
         var lists = new CatalogLists(server, accounts, authorization::isEnforced);
         security.owners().afterChange(lists::invalidate);
         return List.of(
                 limits,
                 tenants,
-                new DisabledRoutes(server, context.unreadableItems()),
+                new DisabledRoutes(server, unreadable),
                 new ConsumerTracker(
                         server,
                         tenants,
+                        unreadable,
                         accounts,
                         () -> context.part(MqttEngine.class).sessionOwners(),
                         context.clock(),
@@ -182,9 +185,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new LoadSampler(server, security.owners(), queues.deferred(), System::nanoTime),
                 creationTimes,
                 lists,
-                new QueueAliases(server, queues),
-                new CaseConflicts(server, queues, context.level()),
-                new QueueRecords(server, queues, creationTimes, context.unreadableItems()),
+                new QueueAliases(server, queues, unreadable),
+                new CaseConflicts(server, queues, context.level(), unreadable),
+                new QueueRecords(server, queues, creationTimes, unreadable),
                 delivery,
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
                 new LeaseLoader(queues),

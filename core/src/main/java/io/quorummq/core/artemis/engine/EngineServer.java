@@ -131,7 +131,8 @@ final class EngineServer extends TenantSessionServer {
             long unpagedIdleMessages) {
         super(configuration, security, context, sendLimits);
         this.openWireClients = new OpenWireCallerTracker(this, security);
-        this.owners = new XaOwnerRegistry(security, configuration.getManagementAddress(), this::getStorageManager);
+        this.owners = new XaOwnerRegistry(
+                security, configuration.getManagementAddress(), this::getStorageManager, context.unreadableItems());
         this.storage = storage;
         this.returning = new SuspendedConsumers(
                 this,

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.lease.LeaseLimits;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.DeadlineTimer;
 import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.time.InstantSource;
@@ -131,9 +132,14 @@ public final class EngineContext {
         isPaused = true;
     }
 
-    /** Returns whether {@link #isPaused} applies to a queue. Replies and the forwarding between shards keep working. */
+    /** Returns whether a tenant's messages must stay where they are, after a restore or because it is disabled. */
+    public boolean isPausedFor(TenantName tenant) {
+        return isPaused || part(TenantEngine.class).owners().isDisabled(tenant);
+    }
+
+    /** Returns whether {@link #isPausedFor} applies to a queue. Replies and the forwarding between shards keep working. */
     boolean pauses(QueueConfiguration queue) {
-        return isPaused
+        return isPausedFor(part(TenantEngine.class).at(queue.getAddress()).name())
                 && Boolean.TRUE.equals(queue.isDurable())
                 && OutboxName.parse(queue.getName()).isEmpty();
     }

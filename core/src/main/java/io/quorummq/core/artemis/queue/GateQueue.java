@@ -77,7 +77,7 @@ public final class GateQueue extends QueueImpl
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
     private final MessageTransit transit = new MessageTransit();
-    private final boolean isPausedAfterRestore;
+    private final boolean isPausedByEngine;
     private volatile boolean closed;
     private volatile boolean isPausedByOperator;
     /** The time of an expiry scan that is about to request its iterator. Guarded by the monitor. */
@@ -104,7 +104,7 @@ public final class GateQueue extends QueueImpl
                 server,
                 factory);
         this.server = server;
-        this.isPausedAfterRestore = context.pauses(configuration);
+        this.isPausedByEngine = context.pauses(configuration);
         this.quarantine = new Quarantine(this, server, context);
         this.registry = context.queues();
         this.rules = context.rulesAt(getAddress());
@@ -120,9 +120,9 @@ public final class GateQueue extends QueueImpl
                 this, table, rules, places, context.clock(), context.alarm(server, this, due::release));
         this.leases = new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
-        this.purger = new QueuePurger(this, storage, delays, branches);
+        this.purger = new QueuePurger(this, storage, delays, branches, context.unreadableItems());
         var deadLetters = new DeadLetterMover(server, context.clock());
-        this.evictor = new MessageEvictor(this, rules, deadLetters, isPausedAfterRestore);
+        this.evictor = new MessageEvictor(this, rules, deadLetters, isPausedByEngine);
         this.redelivery = new RedeliveryHandler(this, rules, deadLetters, leases, delays, server, context);
         this.receiver = new LongPollConsumer(this, server, new BodySizeLimit(context.budget()));
     }
@@ -256,12 +256,12 @@ public final class GateQueue extends QueueImpl
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean isPaused() {
-        return isPausedByOperator || isPausedAfterRestore || runningRewinds.get() > 0 || super.isPaused();
+        return isPausedByOperator || isPausedByEngine || runningRewinds.get() > 0 || super.isPaused();
     }
 
     @Override
     public boolean isAutoDelete() {
-        return !isPausedByOperator && !isPausedAfterRestore && super.isAutoDelete();
+        return !isPausedByOperator && !isPausedByEngine && super.isAutoDelete();
     }
 
     @Override

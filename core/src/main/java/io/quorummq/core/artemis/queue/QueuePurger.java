@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import java.util.ArrayList;
@@ -77,12 +79,17 @@ final class QueuePurger {
         int of(Filter matching) throws Exception;
     }
 
-    QueuePurger(GateQueue queue, StorageManager storage, DelayEngine delays, XaBranchTracker branches) {
+    QueuePurger(
+            GateQueue queue,
+            StorageManager storage,
+            DelayEngine delays,
+            XaBranchTracker branches,
+            UnreadableItems unreadable) {
         this.queue = queue;
         this.storage = storage;
         this.delays = delays;
         this.branches = branches;
-        this.watermarks = new KeyValueRecords("quorummq.cleared", () -> storage);
+        this.watermarks = new KeyValueRecords("quorummq.cleared", () -> storage, unreadable);
     }
 
     /**
@@ -148,17 +155,20 @@ final class QueuePurger {
         watermark = next;
     }
 
-    /** Returns the storage ID below which the queue was cleared, or 0 if it never was. */
+    /** Returns the storage ID below which the queue was cleared, or 0 if it never was or that ID is unreadable. */
     long watermark() {
         if (watermark == NOT_LOADED) {
-            watermark = watermarks.find(watermarkKey()).map(Long::parseLong).orElse(0L);
+            var label = new Label(queue.getName().toString(), "purge-mark");
+            watermark = watermarks
+                    .find(watermarkKey(), label, Long::valueOf, () -> 0L)
+                    .orElse(0L);
         }
         return watermark;
     }
 
     /** Deletes the stored watermark when the queue is deleted. */
     void deleteWatermark() throws Exception {
-        if (watermark() > 0) {
+        if (watermarks.contains(watermarkKey())) {
             watermarks.delete(watermarkKey());
         }
     }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.reload;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.storage.StoredSecuritySettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.settings.HierarchicalRepository;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
-import org.apache.activemq.artemis.utils.SecurityFormatter;
 
 /**
  * Replaces the engine's address settings and security settings. Settings that management clients have stored override
@@ -74,9 +74,9 @@ record SettingsRepositories(ActiveMQServer server) {
     }
 
     void replaceSecuritySettings(Configuration next) throws Exception {
-        var stored = storedRoles();
         var repository = server.getSecurityRepository();
         server.getConfiguration().setSecurityRoles(next.getSecurityRoles());
+        var stored = storedRoles(); // The substitutes for an unreadable setting depend on the configured ones.
         replace(repository, next.getSecurityRoles(), () -> stored.forEach(repository::addMatch));
     }
 
@@ -109,19 +109,7 @@ record SettingsRepositories(ActiveMQServer server) {
     private Map<String, Set<Role>> storedRoles() throws Exception {
         var settings = new HashMap<String, Set<Role>>();
         for (var stored : server.getStorageManager().recoverSecuritySettings()) {
-            settings.put(
-                    stored.getAddressMatch().toString(),
-                    SecurityFormatter.createSecurity(
-                            stored.getSendRoles(),
-                            stored.getConsumeRoles(),
-                            stored.getCreateDurableQueueRoles(),
-                            stored.getDeleteDurableQueueRoles(),
-                            stored.getCreateNonDurableQueueRoles(),
-                            stored.getDeleteNonDurableQueueRoles(),
-                            stored.getManageRoles(),
-                            stored.getBrowseRoles(),
-                            stored.getCreateAddressRoles(),
-                            stored.getDeleteAddressRoles()));
+            settings.put(stored.getAddressMatch().toString(), StoredSecuritySettings.rolesOf(stored));
         }
         return settings;
     }

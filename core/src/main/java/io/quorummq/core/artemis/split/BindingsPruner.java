@@ -49,7 +49,7 @@ final class BindingsPruner implements LoaderCallback {
         var pruner = new BindingsPruner(side);
         journal.load(pruner);
         pruner.tenantRecords().values().stream()
-                .filter(pair -> !TenantRecords.isTombstone(pair.getValue()))
+                .filter(pair -> !TenantRecords.isTombstone(pair.getValue()) && TenantName.isValid(pair.getKey()))
                 .forEach(pair -> pruner.tenants.add(new TenantName(pair.getKey())));
         return pruner;
     }
@@ -150,7 +150,7 @@ final class BindingsPruner implements LoaderCallback {
     private boolean keeps(PersistedKeyValuePair pair, Set<String> keptBranches) {
         var key = pair.getKey();
         return switch (pair.getMapId()) {
-            case TenantRecords.KIND -> side.keepsRecordOf(new TenantName(key));
+            case TenantRecords.KIND -> !TenantName.isValid(key) || side.keepsRecordOf(new TenantName(key));
             case "quorummq.queue" ->
                 QueueRecords.nameOfKey(key)
                         .map(name -> side.keeps(name.tenant(), name.address()))
@@ -165,7 +165,7 @@ final class BindingsPruner implements LoaderCallback {
                     "quorummq.case-conflict",
                     "quorummq.paused",
                     "quorummq.ack-timeout" -> {
-                var queue = queues.get(Long.valueOf(key));
+                var queue = key.matches("\\d{1,18}") ? queues.get(Long.valueOf(key)) : null;
                 yield queue == null ? !side.isNewShard() : keeps(queue);
             }
             case "quorummq.xa-owner" -> keptBranches.contains(key);

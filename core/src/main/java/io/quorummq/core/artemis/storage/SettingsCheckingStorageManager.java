@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
@@ -24,18 +26,20 @@ import org.apache.activemq.artemis.core.persistence.config.AbstractPersistedAddr
 import org.apache.activemq.artemis.core.persistence.config.PersistedAddressSetting;
 import org.apache.activemq.artemis.core.persistence.config.PersistedAddressSettingJSON;
 import org.apache.activemq.artemis.core.persistence.config.PersistedConnector;
+import org.apache.activemq.artemis.core.persistence.config.PersistedSecuritySetting;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
 import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
 
 /**
- * A storage manager that withholds the unreadable address settings and connectors of management clients from Artemis,
- * which would not start with them. They stay in the journal until they are removed. A security setting is never withheld,
- * because a more generous one would then apply.
+ * A storage manager that withholds the unreadable settings and connectors of management clients from Artemis, which would
+ * not start with them. They stay in the journal until they are removed. Settings without roles stand in for a security
+ * setting, because a more generous one would otherwise apply.
  */
 public class SettingsCheckingStorageManager extends EngineStorageManager {
     private static final String ADDRESS_SETTING = "address-setting";
+    private static final String SECURITY_SETTING = "security-setting";
     private static final String CONNECTOR = "connector";
 
     private final UnreadableItems unreadable;
@@ -77,17 +81,28 @@ public class SettingsCheckingStorageManager extends EngineStorageManager {
         return switch (record.getUserRecordType()) {
             case JournalRecordIds.ADDRESS_SETTING_RECORD -> withholds(record, new PersistedAddressSetting());
             case JournalRecordIds.ADDRESS_SETTING_RECORD_JSON -> withholds(record, new PersistedAddressSettingJSON());
-            case JournalRecordIds.CONNECTOR_RECORD -> {
-                var connector = new PersistedConnector();
-                connector.decode(record.wrapData());
-                yield withholds(record, new Setting(CONNECTOR, connector.getName()), () -> parse(connector));
-            }
+            case JournalRecordIds.CONNECTOR_RECORD ->
+                withholds(record, new Setting(CONNECTOR, nameOf(record, ActiveMQBuffer::readString)), () -> {
+                    var connector = new PersistedConnector();
+                    connector.decode(record.wrapData());
+                    return parse(connector);
+                });
+            case JournalRecordIds.SECURITY_SETTING_RECORD -> withholdsSecuritySetting(record);
             default -> false;
         };
     }
 
+    /** Reads the name with which a record begins. The substitute for an unreadable one is a match without a known prefix. */
+    private static String nameOf(RecordInfo record, Function<ActiveMQBuffer, Object> reader) {
+        try {
+            return reader.apply(record.wrapData()).toString();
+        } catch (RuntimeException e) {
+            return "?" + record.id;
+        }
+    }
+
     private boolean withholds(RecordInfo record, AbstractPersistedAddressSetting stored) {
-        var match = record.wrapData().readSimpleString().toString();
+        var match = nameOf(record, ActiveMQBuffer::readSimpleString);
         return withholds(record, new Setting(ADDRESS_SETTING, match), () -> {
             stored.decode(record.wrapData());
             var trial = new HierarchicalObjectRepository<AddressSettings>(
@@ -96,6 +111,16 @@ public class SettingsCheckingStorageManager extends EngineStorageManager {
                     config.getLiteralMatchMarkers());
             trial.addMatch(match, stored.getSetting());
             return trial;
+        });
+    }
+
+    private boolean withholdsSecuritySetting(RecordInfo record) {
+        var match = nameOf(record, ActiveMQBuffer::readSimpleString);
+        return withholds(record, new Setting(SECURITY_SETTING, match), () -> {
+            var stored = new PersistedSecuritySetting();
+            stored.decode(record.wrapData());
+            new StoredSecuritySettings(config).requireValid(match);
+            return StoredSecuritySettings.rolesOf(stored);
         });
     }
 
@@ -115,6 +140,27 @@ public class SettingsCheckingStorageManager extends EngineStorageManager {
             // The cause quotes the URL, which may have a password.
             throw new IllegalArgumentException("the URL is invalid", e);
         }
+    }
+
+    @Override
+    public List<PersistedSecuritySetting> recoverSecuritySettings() throws Exception {
+        var withheld = withheldRecords.keySet().stream()
+                .filter(setting -> setting.type().equals(SECURITY_SETTING))
+                .map(Setting::name)
+                .toList();
+        return new StoredSecuritySettings(config).denying(withheld, super.recoverSecuritySettings());
+    }
+
+    @Override
+    public void storeSecuritySetting(PersistedSecuritySetting setting) throws Exception {
+        super.storeSecuritySetting(setting);
+        deleteWithheld(new Setting(SECURITY_SETTING, setting.getAddressMatch().toString()));
+    }
+
+    @Override
+    public void deleteSecuritySetting(SimpleString match) throws Exception {
+        deleteWithheld(new Setting(SECURITY_SETTING, match.toString()));
+        super.deleteSecuritySetting(match);
     }
 
     @Override

@@ -36,6 +36,7 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
     @Override
     public void requireRoutedCorrectly(TenantName name) {
         if (engine.owners().isForeign(name)) {
+            engine.requireReadable(name);
             throw new MisroutedException(name, shard());
         }
     }
@@ -94,6 +95,7 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
 
     /** Returns whether the tenant was dropped, or its name has since been given to another tenant. */
     private boolean isObsolete(Tenant tenant) {
+        engine.requireReadable(tenant.name());
         return engine.wasDropped(tenant)
                 || find(tenant.name())
                         .filter(known -> known.createdMillis() > tenant.createdMillis())
@@ -191,6 +193,14 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
                 store(tenant);
             }
             return isLost;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> repair(Tenant tenant) {
+        return control.call(() -> {
+            engine.repair(tenant);
+            return null;
         });
     }
 

@@ -117,6 +117,9 @@ public record ArtemisTenants(
 
     @Override
     public Tenant prepare(Tenant tenant) {
+        if (engine.owners().isDisabled(tenant.name())) {
+            return tenant.name().isDefault() ? tenant : tenant.createdAt(clock.millis());
+        }
         requireUpgrade(tenant.name());
         requireAllowed(tenant.name());
         requireNoConflict(tenant.name());
@@ -126,6 +129,10 @@ public record ArtemisTenants(
     @Override
     public CompletionStage<Void> create(Tenant tenant) {
         return control.call(() -> {
+            if (engine.owners().isDisabled(tenant.name())) {
+                engine.repair(prepare(tenant));
+                return null;
+            }
             var queues = new TenantDeadLetterQueues(server, tenant.name());
             engine.loadAllQueues();
             // Artemis creates queues under this lock, so no queue can appear between the check and the change of
@@ -238,6 +245,7 @@ public record ArtemisTenants(
     }
 
     void requireEmpty(TenantName name) {
+        engine.requireReadable(name);
         var left = engine.resourcesOf(name);
         // No call deletes an address that is not listed as a topic, such as that of a former wildcard subscription.
         var topics = left.topicsSubscribedOr(address -> TopicName.fromAddress(name, address)
@@ -254,6 +262,7 @@ public record ArtemisTenants(
     }
 
     void removeAddresses(TenantName name) throws Exception {
+        engine.requireReadable(name);
         var left = engine.resourcesOf(name);
         server.getAddressSettingsRepository().removeMatch(left.deadLetters().match());
         for (var address : left.addresses()) {

@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.tenant;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.ConsumerLogins;
@@ -71,6 +73,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
     public ConsumerTracker(
             ActiveMQServer server,
             TenantEngine tenants,
+            UnreadableItems unreadable,
             Credentials credentials,
             Supplier<Set<String>> sessionOwners,
             InstantSource clock,
@@ -85,12 +88,18 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         this.credentials = credentials;
         this.clock = clock;
         this.level = level;
-        this.records = new KeyValueRecords(KIND, server::getStorageManager);
+        this.records = new KeyValueRecords(KIND, server::getStorageManager, unreadable);
     }
 
     @Override
     public void load() {
-        records.all().forEach((key, value) -> usedMillis.put(Pair.parse(key), Long.parseLong(value)));
+        records.forEach((key, value) -> usedMillis.put(Pair.parse(key), Long.parseLong(value)), (key, value) -> {
+            if (key.contains(" ")) {
+                // The pair still counts, and its next use replaces the record.
+                usedMillis.put(Pair.parse(key), clock.millis() - REFRESH_PERIOD.toMillis());
+            }
+            return new Label(key.substring(key.indexOf(' ') + 1), "consumer-login");
+        });
         writer = new FutureExecutor(server.getExecutorFactory().getExecutor());
     }
 

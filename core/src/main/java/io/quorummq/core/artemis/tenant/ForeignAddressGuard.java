@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.BridgeConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
@@ -71,8 +72,12 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
         return isOfForeignTenant(address) || owners.isRemote(address);
     }
 
+    /** A disabled tenant keeps the declarations of its existing addresses, which Artemis might otherwise delete. */
     private boolean isOfForeignTenant(String address) {
-        return owners.isForeign(owners.of(address));
+        var tenant = owners.of(address);
+        return owners.isDisabled(tenant)
+                ? server.getAddressInfo(SimpleString.of(address)) == null
+                : owners.isForeign(tenant);
     }
 
     /**

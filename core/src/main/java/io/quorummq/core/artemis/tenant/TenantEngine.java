@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.tenant;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.limit.QueueLimit;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
@@ -40,13 +41,14 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
             TenantResolver owners,
             HiddenMessageTotals hidden,
             QueueLimit queueLimit,
-            DeferredQueues deferred) {
+            DeferredQueues deferred,
+            UnreadableItems unreadable) {
         this.deferred = deferred;
         this.queueLimit = queueLimit;
         this.server = server;
         this.owners = owners;
         this.hidden = hidden;
-        this.records = new TenantRecords(server::getStorageManager);
+        this.records = new TenantRecords(server::getStorageManager, unreadable);
         this.census = new TenantResourceTracker(server, owners);
         put(new Tenant(TenantName.DEFAULT, Map.of()));
     }
@@ -63,7 +65,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     private void read() {
         if (!isRead) {
             isRead = true;
-            records.all().forEach(this::put);
+            records.load().forEach(this::put);
         }
     }
 
@@ -137,7 +139,22 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         return of(owners.of(address.toString()));
     }
 
+    /** Rejects every use and change of a tenant whose record is unreadable. */
+    void requireReadable(TenantName name) {
+        if (owners.isDisabled(name)) {
+            of(name).tenant().requireReadable();
+        }
+    }
+
+    /** Replaces the tenant's record if it is unreadable. */
+    void repair(Tenant tenant) throws Exception {
+        if (owners.isDisabled(tenant.name())) {
+            records.repair(tenant);
+        }
+    }
+
     void store(Tenant tenant) throws Exception {
+        requireReadable(tenant.name());
         records.store(tenant);
         put(tenant);
     }

@@ -2,13 +2,18 @@
 package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
+import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.queue.UnreadableKind;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
 /**
@@ -37,19 +43,58 @@ public final class TenantRecords {
     /** The number of dropped tenants that a data shard remembers. */
     private static final int DROPPED_MAX = 1000;
 
-    private final KeyValueRecords records;
+    private static final Pattern DROPPED = Pattern.compile(" " + CREATED + "=(\\d{1,18})");
+    private static final String ITEM = "tenant";
 
-    TenantRecords(Supplier<StorageManager> storage) {
-        records = new KeyValueRecords(KIND, storage);
+    private final KeyValueRecords records;
+    private final UnreadableItems unreadable;
+    private final List<String> invalidNames = new ArrayList<>();
+
+    TenantRecords(Supplier<StorageManager> storage, UnreadableItems unreadable) {
+        this.records = new KeyValueRecords(KIND, storage, unreadable);
+        this.unreadable = unreadable;
     }
 
-    List<Tenant> all() {
-        return records.all().entrySet().stream()
-                .filter(stored -> !isTombstone(stored.getValue()))
-                .map(stored -> read(
-                        new TenantName(stored.getKey()),
-                        List.of(stored.getValue().split(" ", -1))))
-                .toList();
+    /** Returns the tenants, with a placeholder for each unreadable one. */
+    List<Tenant> load() {
+        var tenants = new HashMap<TenantName, Tenant>();
+        records.forEach(
+                (key, stored) -> {
+                    if (!isTombstone(stored)) {
+                        var name = new TenantName(key);
+                        tenants.putIfAbsent(name, read(name, List.of(stored.split(" ", -1))));
+                    }
+                },
+                (key, stored) -> {
+                    var name = TenantName.DEFAULT; // It would get the addresses of a tenant whose name is invalid.
+                    if (TenantName.isValid(key)) {
+                        name = new TenantName(key);
+                    } else {
+                        invalidNames.add(key);
+                    }
+                    tenants.put(name, Tenant.unreadable(name));
+                    return labelOf(name.value());
+                });
+        return List.copyOf(tenants.values());
+    }
+
+    private static Label labelOf(String name) {
+        return new Label(name, ITEM);
+    }
+
+    /** Replaces an unreadable record. It stays reported, because only the next engine serves the tenant. */
+    void repair(Tenant tenant) throws Exception {
+        if (tenant.name().isDefault()) {
+            for (var key : invalidNames) {
+                records.delete(key);
+            }
+        }
+        store(tenant);
+        unreadable.report(
+                UnreadableKind.RECORD,
+                tenant.name().value(),
+                ITEM,
+                "it has been replaced; restart the shard's leader or transfer its leadership");
     }
 
     private static Tenant read(TenantName name, List<String> words) {
@@ -136,10 +181,16 @@ public final class TenantRecords {
     /** Replaces a tenant's record with a tombstone that stays, so that a delayed adoption can be rejected. */
     void drop(Tenant tenant) throws Exception {
         records.store(tenant.name().value(), ENDED + " " + CREATED + "=" + tenant.createdMillis());
-        var surplus = records.all().entrySet().stream()
-                .filter(stored -> isTombstone(stored.getValue()))
-                .filter(stored -> !stored.getKey().equals(tenant.name().value()))
-                .sorted(Comparator.comparingLong(stored -> -createdMillis(stored.getValue())))
+        var others = new HashMap<String, Long>();
+        records.forEach(
+                (key, stored) -> {
+                    if (isTombstone(stored) && !key.equals(tenant.name().value())) {
+                        others.put(key, createdMillis(stored));
+                    }
+                },
+                (key, stored) -> labelOf(key));
+        var surplus = others.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .skip(DROPPED_MAX - 1)
                 .toList();
         for (var oldest : surplus) {
@@ -149,12 +200,17 @@ public final class TenantRecords {
 
     /** Returns whether this tenant, or a later one of the same name, was dropped. */
     boolean wasDropped(Tenant tenant) {
-        return records.find(tenant.name().value())
-                .filter(stored -> isTombstone(stored) && createdMillis(stored) >= tenant.createdMillis())
-                .isPresent();
+        var key = tenant.name().value();
+        return records.find(
+                        key,
+                        labelOf(key),
+                        stored -> isTombstone(stored) && createdMillis(stored) >= tenant.createdMillis(),
+                        () -> false)
+                .orElse(false);
     }
 
     private static long createdMillis(String stored) {
-        return number(List.of(stored.split(" ", -1)), CREATED).orElse(0);
+        var created = DROPPED.matcher(stored);
+        return created.find() ? Long.parseLong(created.group(1)) : 0;
     }
 }

@@ -34,6 +34,7 @@ public final class TenantResolver {
     private final Map<TenantName, Tenant> divided = new ConcurrentHashMap<>();
 
     private final Set<TenantName> spread = ConcurrentHashMap.newKeySet();
+    private final Set<TenantName> disabled = ConcurrentHashMap.newKeySet();
     private final int shard;
     private final Configuration configuration;
     private volatile Runnable beforeRanges = () -> {};
@@ -76,6 +77,11 @@ public final class TenantResolver {
      */
     public boolean isForeign(TenantName tenant) {
         return elsewhere.contains(tenant) || (shard != 0 && !tenant.isDefault() && !tenants.contains(tenant));
+    }
+
+    /** Returns whether the tenant's record is unreadable. It keeps its addresses and counts as foreign, so nobody reaches them. */
+    public boolean isDisabled(TenantName tenant) {
+        return disabled.contains(tenant);
     }
 
     /**
@@ -225,7 +231,10 @@ public final class TenantResolver {
     }
 
     void add(Tenant tenant) {
-        var isOwner = tenant.shards().contains(shard);
+        if (tenant.isUnreadable()) {
+            disabled.add(tenant.name());
+        }
+        var isOwner = !tenant.isUnreadable() && tenant.shards().contains(shard);
         if (isOwner && !tenant.ranges().isEmpty()) {
             beforeRanges.run();
             divided.put(tenant.name(), tenant);

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.credential.Credential;
@@ -130,9 +129,11 @@ final class ConsumerTrackerTest {
     }
 
     private void awaitStored(int count) {
-        var records =
-                new KeyValueRecords("quorummq.consumer-login", engine.engine().server()::getStorageManager);
-        await().atMost(Duration.ofSeconds(30)).until(() -> records.all().size() == count);
+        var storage = engine.engine().server().getStorageManager();
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> storage.getPersistedKeyValuePairs("quorummq.consumer-login")
+                                .size()
+                        == count);
     }
 
     private List<String> separatedBy(String prefix) {

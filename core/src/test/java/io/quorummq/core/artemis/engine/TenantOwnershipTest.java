@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
-import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.tenant.TenantRecords;
 import io.quorummq.core.credential.Credential;
@@ -115,11 +114,12 @@ class TenantOwnershipTest {
 
     @Test
     void recordNamesItsOwnerUnlessThatIsShardZero() {
-        var stored = new KeyValueRecords(TenantRecords.KIND, first.engine().server()::getStorageManager).all();
+        var stored = first.engine().server().getStorageManager().getPersistedKeyValuePairs(TenantRecords.KIND);
 
-        assertThat(stored.get("near")).matches("1 created=\\d+ maxQueues=9");
-        assertThat(stored.get("far")).matches("1 created=\\d+ shard=1");
-        assertThat(TenantRecords.withOwner(stored.get("near"), 2)).isEqualTo(stored.get("near") + " shard=2");
+        assertThat(stored.get("near").getValue()).matches("1 created=\\d+ maxQueues=9");
+        assertThat(stored.get("far").getValue()).matches("1 created=\\d+ shard=1");
+        assertThat(TenantRecords.withOwner(stored.get("near").getValue(), 2))
+                .isEqualTo(stored.get("near").getValue() + " shard=2");
     }
 
     @Test

@@ -9,7 +9,11 @@ import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.ConfigApplyRequest;
 import io.quorummq.control.protocol.AdminRequests.DrainRequest;
 import io.quorummq.control.protocol.Call;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
 import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,29 @@ class ScriptedHistoriesTest {
         hanging.scheduler.pause(LIMIT);
 
         assertThat(completed(loop, applied).faults()).isEmpty();
+    }
+
+    @Test
+    void unreadableRecordOnShardZeroKeepsItsTenantInPlaceAndIsRebuilt() {
+        var loop = new EventLoop(1);
+        var cluster = new SimulatedCluster(loop);
+        cluster.nodes.forEach(SimulatedNode::start);
+        loop.runFor(LIMIT);
+        completed(loop, leaderOf(cluster, 0).shards.execute(0, Call.of(AdminCommands.SHARD_ADD)));
+        loop.runFor(LIMIT);
+        var leader = leaderOf(cluster, 0);
+        var acme = new Tenant(new TenantName("acme"), Map.of());
+        completed(loop, leader.tenants.create(acme, OptionalInt.of(1)).toCompletableFuture());
+        var engine = SimulatedEngine.of(leader.shards.metadata().serving().orElseThrow());
+        var original = engine.get(acme.name());
+
+        completed(
+                loop, engine.ownership().repair(Tenant.unreadable(acme.name())).toCompletableFuture());
+        loop.runFor(LIMIT.multipliedBy(2));
+
+        assertThat(leader.layout.current().shardOf(acme.name())).isOne();
+        completed(loop, leader.tenants.create(acme, OptionalInt.empty()).toCompletableFuture());
+        assertThat(engine.get(acme.name())).isEqualTo(original);
     }
 
     @Test

@@ -66,7 +66,7 @@ final class SimulatedEngine implements ShardEngine, Tenants {
 
     /** Returns the tenant if this engine serves the name. */
     Optional<Tenant> serving(TenantName tenant, String name) {
-        return files.find(tenant).filter(known -> known.shardOf(name) == shard());
+        return files.find(tenant).filter(known -> !known.isUnreadable() && known.shardOf(name) == shard());
     }
 
     CompletableFuture<Void> send(Message message) {

@@ -174,6 +174,11 @@ record SimulatedOwnership(int shard, EngineFiles files, FutureExecutor control) 
         throw new UnsupportedOperationException("credentials are not simulated");
     }
 
+    @Override
+    public CompletionStage<Void> repair(Tenant tenant) {
+        return run(() -> files.store(tenant));
+    }
+
     /** No simulated shard loses its data. */
     @Override
     public CompletionStage<Boolean> restorePart(Tenant tenant) {

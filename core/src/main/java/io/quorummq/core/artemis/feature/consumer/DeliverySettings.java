@@ -5,12 +5,15 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.PausableQueue;
 import io.quorummq.core.queue.QueueAttribute;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -29,28 +32,40 @@ import org.slf4j.LoggerFactory;
 public final class DeliverySettings implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(DeliverySettings.class);
 
+    private static final String QUEUE_ID = "\\d{1,18}";
+
+    /** Stands in for an unreadable number, and means a pause or no timeout. Any setting differs from it, and is stored. */
+    private static final long UNREADABLE = -1;
+
     private final ActiveMQServer server;
     private final FeatureLevel level;
     private final StoredNumbers pauses;
     private final StoredNumbers timeoutSeconds;
 
-    public DeliverySettings(ActiveMQServer server, FeatureLevel level) {
+    public DeliverySettings(ActiveMQServer server, FeatureLevel level, UnreadableItems unreadable) {
         this.server = server;
         this.level = level;
-        this.pauses = new StoredNumbers(new KeyValueRecords("quorummq.paused", server::getStorageManager));
-        this.timeoutSeconds = new StoredNumbers(new KeyValueRecords("quorummq.ack-timeout", server::getStorageManager));
+        this.pauses = new StoredNumbers(new KeyValueRecords("quorummq.paused", server::getStorageManager, unreadable));
+        this.timeoutSeconds =
+                new StoredNumbers(new KeyValueRecords("quorummq.ack-timeout", server::getStorageManager, unreadable));
     }
 
     @Override
     public void load() {
-        pauses.load();
-        timeoutSeconds.load();
+        pauses.load(id -> new Label(nameOf(id), "pause"));
+        timeoutSeconds.load(id -> new Label(nameOf(id), "ack-timeout"));
         pauses.values.forEach((id, isPaused) -> {
-            var binding = isPaused == 1 ? server.getPostOffice().findLocalBinding(id) : null;
+            var binding = isPaused != 0 ? server.getPostOffice().findLocalBinding(id) : null;
             if (binding != null && binding.getQueue() instanceof PausableQueue pausable) {
                 pausable.setPausedByOperator(true);
             }
         });
+    }
+
+    private String nameOf(String queueId) {
+        var binding =
+                queueId.matches(QUEUE_ID) ? server.getPostOffice().findLocalBinding(Long.parseLong(queueId)) : null;
+        return binding == null ? queueId : binding.getUniqueName().toString();
     }
 
     /**
@@ -80,7 +95,7 @@ public final class DeliverySettings implements EnginePart, ActiveMQServerQueuePl
                         .map(record -> QueueAttribute.ACK_TIMEOUT.of(record.attributes()))
                         .orElse(0L)
                 : 0;
-        return Duration.ofSeconds(attribute > 0 ? attribute : timeoutSeconds.of(queue));
+        return Duration.ofSeconds(attribute > 0 ? attribute : Math.max(0, timeoutSeconds.of(queue)));
     }
 
     private void store(StoredNumbers setting, Queue queue, String name, long value) throws Exception {
@@ -128,8 +143,13 @@ public final class DeliverySettings implements EnginePart, ActiveMQServerQueuePl
             this.records = records;
         }
 
-        void load() {
-            records.all().forEach((queue, value) -> values.put(Long.valueOf(queue), Long.valueOf(value)));
+        void load(Function<String, Label> labels) {
+            records.forEach((queue, value) -> values.put(Long.valueOf(queue), Long.valueOf(value)), (queue, value) -> {
+                if (queue.matches(QUEUE_ID)) {
+                    values.put(Long.valueOf(queue), UNREADABLE);
+                }
+                return labels.apply(queue);
+            });
         }
 
         long of(Queue queue) {

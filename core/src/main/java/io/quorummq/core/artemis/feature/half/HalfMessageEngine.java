@@ -138,9 +138,15 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
     }
 
     private void runCheckBacks() {
-        for (var queue : queues.values()) {
+        for (var entry : queues.entrySet()) {
             try {
-                queue.runCheckBacks();
+                if (context.queues()
+                        .find(entry.getKey())
+                        .filter(queue ->
+                                context.isPausedFor(queue.rules().tenant().name()))
+                        .isEmpty()) {
+                    entry.getValue().runCheckBacks();
+                }
             } catch (RuntimeException e) {
                 if (server.isStarted()) {
                     LOG.warn(

@@ -203,6 +203,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         }
         for (var queue : inUse.keySet().stream()
                 .flatMap(id -> context.queues().find(id).stream())
+                .filter(queue -> !context.isPausedFor(queue.rules().tenant().name()))
                 .toList()) {
             var retention = retentions.get(queue.getID());
             if (retention != null && retention.isOn()) {

@@ -14,6 +14,7 @@ import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -50,6 +51,20 @@ final class PublishRulesPlugin implements ActiveMQServerMessagePlugin {
             throw refusal;
         }
         prepare(topic, message);
+    }
+
+    /** Covers the messages that no client sends to the topic itself, such as those of a divert. */
+    @Override
+    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates)
+            throws ActiveMQException {
+        var topic = context.getAddress(message);
+        if (subscribers.hasUnserved(topic) && subscribers.hasSubscriptions(topic, context.getRoutingType())) {
+            try {
+                subscribers.requireServed(topic, List.of(message));
+            } catch (CmqException unserved) {
+                throw new SendRejectedException(unserved.message());
+            }
+        }
     }
 
     /** Stamps a message for the topic's subscriptions, and makes it durable. */

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.topic;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.quorummq.core.json.JsonTreeReader;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -39,9 +40,18 @@ final class RecordFields {
 
     /** Returns one field of a record that may be unreadable. */
     static Optional<String> salvage(String record, String name) {
-        try {
-            return parse(record).find(name);
-        } catch (RuntimeException unreadable) {
+        try (var json = JSON.createParser(record)) {
+            // Reading stops at the field, so a fault behind it does not matter.
+            var isFound = false;
+            for (var token = json.nextToken(); token != null; token = json.nextToken()) {
+                if (token == JsonToken.FIELD_NAME) {
+                    isFound = json.getText().equals(name);
+                } else if (isFound && token == JsonToken.VALUE_STRING) {
+                    return Optional.of(json.getText());
+                }
+            }
+            return Optional.empty();
+        } catch (IOException unreadable) {
             return Optional.empty();
         }
     }

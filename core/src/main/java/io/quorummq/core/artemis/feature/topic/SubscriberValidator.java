@@ -26,12 +26,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class SubscriberValidator {
     private final ActiveMQServer server;
+    private final SubscriptionManager subscriptions;
     private final QueueLookup lookup;
     private final SendPolicy policy;
     private final InstantSource clock;
 
-    SubscriberValidator(ActiveMQServer server, QueueLookup lookup, SendPolicy policy, InstantSource clock) {
+    SubscriberValidator(
+            ActiveMQServer server,
+            SubscriptionManager subscriptions,
+            QueueLookup lookup,
+            SendPolicy policy,
+            InstantSource clock) {
         this.server = server;
+        this.subscriptions = subscriptions;
         this.lookup = lookup;
         this.policy = policy;
         this.clock = clock;
@@ -46,8 +53,23 @@ final class SubscriberValidator {
             return false;
         }
         var bindings = lookup.bindings(address);
-        return bindings.stream().anyMatch(SubscriberValidator::isSubscription)
+        return (bindings.stream().anyMatch(SubscriberValidator::isSubscription) || hasUnserved(address))
                 && (kind == RoutingType.MULTICAST || bindings.stream().noneMatch(SubscriberValidator::isQueue));
+    }
+
+    boolean hasUnserved(SimpleString topic) {
+        return !subscriptions.unservedAt(topic).isEmpty();
+    }
+
+    /** Rejects the messages if an unreadable subscription would miss any of them. */
+    void requireServed(SimpleString topic, List<Message> messages) {
+        for (var lost : subscriptions.unservedAt(topic)) {
+            if (messages.stream().anyMatch(lost.matcher()::match)) {
+                throw CmqError.INTERNAL_ERROR.explained(
+                        "the stored subscription " + lost.id()
+                                + " cannot be read and would miss the message: create it again with the name that 'quorummq cluster status' shows");
+            }
+        }
     }
 
     private static boolean isSubscription(Binding binding) {
@@ -56,6 +78,7 @@ final class SubscriberValidator {
 
     /** Rejects the messages if any of them matches no subscriber. JMS subscribers count too. */
     void requireSubscribers(SimpleString topic, List<Message> messages) throws Exception {
+        requireServed(topic, messages);
         // Artemis binds wildcard subscribers to a topic without other subscribers only when it first routes to it.
         server.getPostOffice().getAddressManager().getBindingsForRoutingAddress(topic);
         var subscribers = of(topic);
@@ -70,6 +93,7 @@ final class SubscriberValidator {
 
     /** Rejects the messages if any queue that would get copies has no capacity for them. */
     void requireCapacity(SimpleString topic, List<Message> messages) throws ActiveMQException {
+        requireServed(topic, messages);
         for (var subscriber : of(topic)) {
             if (subscriber.getBindable() instanceof QueueForwarder forwarder
                     && server.locateQueue(forwarder.getForwardAddress()) instanceof GateQueue queue) {

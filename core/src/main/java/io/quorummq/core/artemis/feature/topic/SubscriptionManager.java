@@ -5,7 +5,6 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
-import io.quorummq.core.artemis.message.selector.StoredFilter;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
@@ -87,11 +86,22 @@ final class SubscriptionManager {
         var id = InternalQueues.PUSH.id(queue);
         return id.map(bound::get)
                 .<Filter>map(BoundSubscription::filter)
-                .or(() -> id.map(unreadable::get)
-                        .flatMap(UnreadableSubscription::filter)
-                        .map(SubscriptionFilterAdapter::new))
-                .or(() -> id.filter(unreadable::containsKey)
-                        .map(lost -> StoredFilter.disabled(SimpleString.of("FALSE"))));
+                .or(() -> id.map(unreadable::get).map(UnreadableSubscription::matcher));
+    }
+
+    /**
+     * Returns the unreadable subscriptions that would miss a publish to the address, because they have no push queue. One
+     * whose topic is unknown counts for every stored topic.
+     */
+    List<UnreadableSubscription> unservedAt(SimpleString address) {
+        if (unreadable.isEmpty()) {
+            return List.of();
+        }
+        var topic = address.toString();
+        return unreadable.values().stream()
+                .filter(lost -> lost.topic().map(topic::equals).orElseGet(() -> records.hasTopic(topic)))
+                .filter(lost -> pushQueue(lost.id()).isEmpty())
+                .toList();
     }
 
     FilterType filterTypeOf(TopicName topic) {
@@ -148,10 +158,8 @@ final class SubscriptionManager {
         var made = put(subscription);
         bind(made);
         records.store(subscription);
-        var replaced = unreadable.remove(subscription.id());
-        if (replaced != null) {
+        if (unreadable.remove(subscription.id()) != null) {
             queueOf(subscription).ifPresent(queue -> queue.setFilter(made.filter));
-            records.clearReport(replaced);
         }
     }
 

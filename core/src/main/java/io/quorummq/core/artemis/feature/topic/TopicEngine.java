@@ -52,7 +52,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
         this.subscriptions = new SubscriptionManager(server, records, tenants.owners(), clock);
         var lookup = new QueueLookup(server, context.queues());
-        this.subscribers = new SubscriberValidator(server, lookup, policy, clock);
+        this.subscribers = new SubscriberValidator(server, subscriptions, lookup, policy, clock);
         this.rules = new PublishRulesPlugin(subscribers, policy.limits(), clock);
     }
 

@@ -2,9 +2,9 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.message.QueueName;
-import io.quorummq.core.queue.UnreadableKind;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.topic.BindingKey;
 import io.quorummq.core.topic.ContentFormat;
@@ -20,11 +20,12 @@ import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
@@ -40,60 +41,67 @@ final class TopicRecords {
 
     private final KeyValueRecords topics;
     private final KeyValueRecords subscriptions;
-    private final UnreadableItems unreadable;
 
     TopicRecords(Supplier<StorageManager> storage, UnreadableItems unreadable) {
-        this.unreadable = unreadable;
-        this.topics = new KeyValueRecords("quorummq.topic", storage);
-        this.subscriptions = new KeyValueRecords("quorummq.subscription", storage);
+
+        this.topics = new KeyValueRecords("quorummq.topic", storage, unreadable);
+        this.subscriptions = new KeyValueRecords("quorummq.subscription", storage, unreadable);
     }
 
     /** Returns the readable topics, and passes the addresses of the others to the consumer. */
     List<Topic> topics(Consumer<String> onUnreadable) {
         var read = new ArrayList<Topic>();
-        forEachLive(
-                topics,
-                (address, record) -> unreadable
-                        .parse(address, TOPIC_ITEM, () -> topic(RecordFields.parse(record)))
-                        .ifPresentOrElse(read::add, () -> onUnreadable.accept(address)));
+        topics.forEach(
+                (address, record) -> live(record).ifPresent(fields -> read.add(topic(fields))), (address, record) -> {
+                    onUnreadable.accept(address);
+                    return new Label(address, TOPIC_ITEM);
+                });
         return read;
     }
 
-    /** Returns the readable subscriptions, and passes the others to the consumer. */
+    /** Returns the subscriptions that can deliver messages, and passes the others to the consumer. */
     List<Subscription> subscriptions(Consumer<UnreadableSubscription> onUnreadable) {
         var read = new ArrayList<Subscription>();
-        forEachLive(subscriptions, (id, record) -> {
-            try {
-                read.add(subscription(RecordFields.parse(record)));
-            } catch (RuntimeException e) {
-                var lost = new UnreadableSubscription(
-                        id,
-                        RecordFields.salvage(record, "topic"),
-                        RecordFields.salvage(record, "name").orElse(id),
-                        salvageFilter(record));
-                // An endpoint may have a secret.
-                var reason = e.getCause() instanceof URISyntaxException ? "the endpoint is invalid" : e.toString();
-                unreadable.report(UnreadableKind.RECORD, lost.owner(), lost.item(), reason);
-                onUnreadable.accept(lost);
-            }
-        });
+        subscriptions.forEach(
+                (id, record) -> live(record).ifPresent(fields -> read.add(subscription(fields))), (id, record) -> {
+                    var lost = new UnreadableSubscription(
+                            id,
+                            RecordFields.salvage(record, "topic"),
+                            RecordFields.salvage(record, "name").orElse(id),
+                            salvage(record, TopicRecords::filter));
+                    salvage(record, fields -> forwarding(id, fields))
+                            .ifPresentOrElse(read::add, () -> onUnreadable.accept(lost));
+                    return new Label(lost.topic().orElse(id), "subscription " + lost.name());
+                });
         return read;
     }
 
-    private static Optional<SubscriptionFilter> salvageFilter(String record) {
+    /** Reads only the fields without which a subscription cannot forward to its queue. */
+    private static Subscription forwarding(String id, RecordFields fields) {
+        var topic = topicName(fields, "topic");
+        var queue = QueueName.fromAddress(topic.tenant(), fields.get("queue")).orElseThrow();
+        return new Subscription(
+                topic,
+                new SubscriptionName(fields.get("name")),
+                id,
+                fields.get("owner"),
+                new SubscriptionTarget.QueueTarget(queue, RetryPolicy.EXPONENTIAL_DECAY_RETRY),
+                filter(fields),
+                Instant.EPOCH,
+                Instant.EPOCH);
+    }
+
+    private static <T> Optional<T> salvage(String record, Function<RecordFields, T> part) {
         try {
-            return Optional.of(filter(RecordFields.parse(record)));
+            return Optional.of(part.apply(RecordFields.parse(record)));
         } catch (RuntimeException e) {
             return Optional.empty();
         }
     }
 
-    private static void forEachLive(KeyValueRecords records, BiConsumer<String, String> action) {
-        records.all().forEach((key, record) -> {
-            if (RecordFields.salvage(record, ENDED).isEmpty()) {
-                action.accept(key, record);
-            }
-        });
+    private static Optional<RecordFields> live(String record) {
+        return Optional.of(RecordFields.parse(record))
+                .filter(fields -> fields.find(ENDED).isEmpty());
     }
 
     void store(Topic topic) throws Exception {
@@ -110,7 +118,6 @@ final class TopicRecords {
             fields.put(TENANT, topic.name().tenant().value());
         }
         topics.store(topic.name().address(), fields.toString());
-        unreadable.clear(UnreadableKind.RECORD, topic.name().address(), TOPIC_ITEM);
     }
 
     private static Topic topic(RecordFields fields) {
@@ -132,11 +139,14 @@ final class TopicRecords {
         return TopicName.fromAddress(tenant, address).orElseThrow();
     }
 
+    boolean hasTopic(String address) {
+        return topics.contains(address);
+    }
+
     /** Does nothing if the address has no record. */
     void deleteTopic(String address) throws Exception {
-        if (topics.find(address).isPresent()) {
+        if (hasTopic(address)) {
             deleteDurably(topics, address);
-            unreadable.clear(UnreadableKind.RECORD, address, TOPIC_ITEM);
         }
     }
 
@@ -212,7 +222,7 @@ final class TopicRecords {
                     fields.find("retries").map(RetryPolicy::valueOf).orElse(RetryPolicy.EXPONENTIAL_DECAY_RETRY));
         }
         return new SubscriptionTarget.HttpTarget(
-                URI.create(fields.get("uri")),
+                endpoint(fields.get("uri")),
                 RetryPolicy.valueOf(fields.get("retries")),
                 ContentFormat.valueOf(fields.get("format")),
                 fields.find("deadLetterQueue").flatMap(address -> QueueName.fromAddress(tenant, address)),
@@ -221,6 +231,15 @@ final class TopicRecords {
                                 new SignatureKey(key, fields.find(KEY_ENCODED).isPresent())),
                 fields.find("ordered").isPresent(),
                 fields.find("includeMetadata").isPresent());
+    }
+
+    private static URI endpoint(String text) {
+        try {
+            return new URI(text);
+        } catch (URISyntaxException e) {
+            // The cause quotes the endpoint, which may have a secret.
+            throw new IllegalArgumentException("the endpoint is invalid", e);
+        }
     }
 
     private static SubscriptionFilter filter(RecordFields fields) {
@@ -237,11 +256,6 @@ final class TopicRecords {
 
     void delete(UnreadableSubscription subscription) throws Exception {
         deleteDurably(subscriptions, subscription.id());
-        clearReport(subscription);
-    }
-
-    void clearReport(UnreadableSubscription subscription) {
-        unreadable.clear(UnreadableKind.RECORD, subscription.owner(), subscription.item());
     }
 
     /**

@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.topic.SubscriptionFilter;
+import io.quorummq.core.topic.Tags;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,12 +13,9 @@ import java.util.Optional;
  * @param name its name, or else its ID
  */
 record UnreadableSubscription(String id, Optional<String> topic, String name, Optional<SubscriptionFilter> filter) {
-    /** Returns the name of the object under which it is reported. */
-    String owner() {
-        return topic.orElse(id);
-    }
-
-    String item() {
-        return "subscription " + name;
+    /** Returns its filter, or one that matches every message if that is unknown. */
+    SubscriptionFilterAdapter matcher() {
+        return new SubscriptionFilterAdapter(
+                filter.orElseGet(() -> new SubscriptionFilter.ByTags(new Tags(List.of()))));
     }
 }

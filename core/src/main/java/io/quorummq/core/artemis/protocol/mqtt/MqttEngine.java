@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,7 +109,7 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
             var interval = server.getConfiguration().getMqttSessionScanInterval();
             scan = server.getScheduledPool()
                     .scheduleWithFixedDelay(
-                            () -> sessions.scan(() -> context.isPaused() || isClosed()),
+                            () -> sessions.scan(() -> context.isPausedFor(TenantName.DEFAULT) || isClosed()),
                             interval,
                             interval,
                             TimeUnit.MILLISECONDS);

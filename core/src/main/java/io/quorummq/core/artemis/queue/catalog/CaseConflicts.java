@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.catalog;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
 import java.util.Set;
@@ -36,12 +37,13 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
     /** The ids of the queues that were marked before the feature level allowed storing the mark. */
     private final Set<String> unstoredMarks = ConcurrentHashMap.newKeySet();
 
-    public CaseConflicts(ActiveMQServer server, GateQueueRegistry queues, FeatureLevel level) {
+    public CaseConflicts(
+            ActiveMQServer server, GateQueueRegistry queues, FeatureLevel level, UnreadableItems unreadable) {
         this.server = server;
         this.queues = queues;
         this.level = level;
         this.lookup = new QueueLookup(server, queues);
-        this.marks = new KeyValueRecords("quorummq.case-conflict", server::getStorageManager);
+        this.marks = new KeyValueRecords("quorummq.case-conflict", server::getStorageManager, unreadable);
     }
 
     /** Whether another letter case may stand for the queue of exactly this name. Never while marks cannot be stored. */
@@ -53,8 +55,7 @@ public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugi
                 && lookup.findExact(name)
                         .filter(CaseConflicts::isCreatedByApi)
                         .map(CaseConflicts::key)
-                        .filter(key ->
-                                !unstoredMarks.contains(key) && marks.find(key).isEmpty())
+                        .filter(key -> !unstoredMarks.contains(key) && !marks.contains(key))
                         .isPresent();
     }
 

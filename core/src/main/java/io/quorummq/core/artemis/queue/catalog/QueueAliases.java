@@ -3,10 +3,15 @@ package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.tenant.TenantName;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,18 +39,37 @@ public final class QueueAliases implements EnginePart, ActiveMQServerQueuePlugin
     /** The queue ids by alias. */
     private final Map<String, Long> meant = new ConcurrentHashMap<>();
 
-    public QueueAliases(ActiveMQServer server, GateQueueRegistry queues) {
+    public QueueAliases(ActiveMQServer server, GateQueueRegistry queues, UnreadableItems unreadable) {
         this.server = server;
         this.queues = queues;
         this.lookup = new QueueLookup(server, queues);
-        this.records = new KeyValueRecords("quorummq.spelling", server::getStorageManager);
+        this.records = new KeyValueRecords("quorummq.spelling", server::getStorageManager, unreadable);
     }
 
     @Override
     public void load() {
-        records.all()
-                .forEach((spelling, queueId) ->
-                        queues.find(Long.parseLong(queueId)).ifPresent(queue -> meant.put(spelling, queue.getID())));
+        var unreadable = new ArrayList<String>();
+        records.forEach(
+                (spelling, queueId) ->
+                        queues.find(Long.parseLong(queueId)).ifPresent(queue -> meant.put(spelling, queue.getID())),
+                (spelling, text) -> {
+                    unreadable.add(spelling);
+                    return new Label(spelling, "alias");
+                });
+        unreadable.forEach(this::resolveAgain);
+    }
+
+    /** Replaces an unreadable alias. It most likely meant the oldest queue whose name differs from it only in case. */
+    private void resolveAgain(String spelling) {
+        var alias = SimpleString.of(spelling);
+        var tenant = TenantName.namedBy(spelling);
+        queues.namedIgnoringCase(alias).stream()
+                .filter(queue -> !queue.getName().equals(alias))
+                .filter(queue -> lookup.nameOf(queue)
+                        .filter(name -> name.tenant().equals(tenant))
+                        .isPresent())
+                .min(Comparator.comparing(Queue::getID))
+                .ifPresentOrElse(queue -> remember(spelling, queue), () -> forget(spelling));
     }
 
     /** Resolves the name used in a send or receive request to a queue. */

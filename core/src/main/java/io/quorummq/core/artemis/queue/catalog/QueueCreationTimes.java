@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.queue.catalog;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import java.time.Instant;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
@@ -22,14 +24,20 @@ public final class QueueCreationTimes implements EnginePart, ActiveMQServerQueue
 
     private final KeyValueRecords records;
 
-    public QueueCreationTimes(ActiveMQServer server) {
-        this.records = new KeyValueRecords("quorummq.created", server::getStorageManager);
+    public QueueCreationTimes(ActiveMQServer server, UnreadableItems unreadable) {
+        this.records = new KeyValueRecords("quorummq.created", server::getStorageManager, unreadable);
     }
 
     /** Returns the creation time of a queue, or the engine's start time if none was recorded for it. */
     Instant of(Queue queue) {
-        return Instant.ofEpochMilli(
-                records.find(key(queue)).map(Long::parseLong).orElseGet(queue::getCreatedTimestamp));
+        var label = new Label(queue.getName().toString(), "creation-time");
+        return Instant.ofEpochMilli(records.find(key(queue), label, Long::valueOf, queue::getCreatedTimestamp)
+                .orElseGet(queue::getCreatedTimestamp));
+    }
+
+    /** Must be called when the queue's attributes have been stored, because they include its creation time. */
+    void superseded(Queue queue) {
+        records.endReport(key(queue));
     }
 
     /**

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.catalog;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -12,9 +13,9 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
-import io.quorummq.core.queue.UnreadableKind;
 import io.quorummq.core.tenant.TenantName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -42,15 +43,14 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     private final QueueLookup lookup;
     private final GateQueueRegistry queues;
     private final QueueCreationTimes creationTimes;
-    private final UnreadableItems unreadable;
 
     public QueueRecords(
             ActiveMQServer server,
             GateQueueRegistry queues,
             QueueCreationTimes creationTimes,
             UnreadableItems unreadable) {
-        this.unreadable = unreadable;
-        this.records = new KeyValueRecords("quorummq.queue", server::getStorageManager);
+
+        this.records = new KeyValueRecords("quorummq.queue", server::getStorageManager, unreadable);
         this.lookup = new QueueLookup(server, queues);
         this.queues = queues;
         this.creationTimes = creationTimes;
@@ -76,8 +76,11 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         }
         var name = named.get();
         var id = idOf(queue);
-        var read = records.find(key(name))
-                .map(stored -> read(name, id, stored).orElseGet(() -> disable(queue, name)))
+        var read = records.find(
+                        key(name),
+                        labelOf(name),
+                        stored -> QueueRecordJson.read(name, id, stored),
+                        () -> disable(queue, name))
                 .orElseGet(() -> {
                     var created = creationTimes.of(queue);
                     return new QueueRecord(name, id, QueueAttributes.UNSET, false, created, created);
@@ -91,8 +94,8 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         return Optional.of(read);
     }
 
-    private Optional<QueueRecord> read(QueueName name, String id, String stored) {
-        return unreadable.parse(name.address(), ITEM, () -> QueueRecordJson.read(name, id, stored));
+    private static Label labelOf(QueueName name) {
+        return new Label(name.address(), ITEM);
     }
 
     /** Pauses a queue whose attributes are unreadable, because its deliveries would ignore their order and dead letters. */
@@ -105,19 +108,22 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     /** Returns how long the named queue retains consumed messages for replay. */
     public Duration rewindOf(TenantName owner, SimpleString queue) {
         return lookup.nameOf(owner, queue)
-                .flatMap(name -> records.find(key(name))
-                        .map(stored -> read(name, "", stored)
-                                .map(QueueRecord::attributes)
-                                .orElse(KEEP_ALL)))
+                .flatMap(name -> records.find(
+                        key(name),
+                        labelOf(name),
+                        stored -> QueueRecordJson.read(name, "", stored).attributes(),
+                        () -> KEEP_ALL))
                 .map(QueueAttributes::rewind)
                 .orElse(Duration.ZERO);
     }
 
     /** Returns the stored records without their ids, including those of queues that Artemis has auto-deleted. */
     public Stream<QueueRecord> stored() {
-        return records.all().entrySet().stream()
-                .flatMap(entry ->
-                        nameOfKey(entry.getKey()).stream().flatMap(name -> read(name, "", entry.getValue()).stream()));
+        var read = new ArrayList<QueueRecord>();
+        records.forEach(
+                (key, stored) -> nameOfKey(key).ifPresent(name -> read.add(QueueRecordJson.read(name, "", stored))),
+                (key, stored) -> nameOfKey(key).map(QueueRecords::labelOf).orElseGet(() -> new Label(key, ITEM)));
+        return read.stream();
     }
 
     /**
@@ -128,12 +134,16 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         return name.isCmqName() ? name.address() : name.tenant() + TENANT_SEPARATOR + name.value();
     }
 
-    /** Returns the name of the queue whose record has this key. */
+    /** Returns the name of the queue whose record has this key, unless that name is invalid. */
     public static Optional<QueueName> nameOfKey(String key) {
         var parts = key.split(TENANT_SEPARATOR, 2);
-        return parts.length == 1
-                ? QueueName.fromAddress(TenantName.namedBy(key), key)
-                : Optional.of(new QueueName(new TenantName(parts[0]), parts[1]));
+        try {
+            return parts.length == 1
+                    ? QueueName.fromAddress(TenantName.namedBy(key), key)
+                    : Optional.of(new QueueName(new TenantName(parts[0]), parts[1]));
+        } catch (RuntimeException invalid) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the queue id that CMQ callers see. */
@@ -144,13 +154,12 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     /** Stores the record and returns when it is durable. */
     public void store(QueueRecord queue) throws Exception {
         records.store(key(queue.name()), QueueRecordJson.write(queue));
-        unreadable.clear(UnreadableKind.RECORD, queue.name().address(), ITEM);
+        lookup.findExact(queue.name()).ifPresent(creationTimes::superseded);
     }
 
     /** Deletes the record without waiting for durability. */
     public void delete(QueueName name) throws Exception {
         records.delete(key(name));
-        unreadable.clear(UnreadableKind.RECORD, name.address(), ITEM);
     }
 
     /**

@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.security.xa;
 
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
 import io.quorummq.core.artemis.extension.TransactionProperty;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.tenant.TenantName;
 import java.util.HexFormat;
@@ -36,10 +38,13 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
     private final KeyValueRecords records;
 
     public XaOwnerRegistry(
-            CredentialSecurityManager security, SimpleString managementAddress, Supplier<StorageManager> storage) {
+            CredentialSecurityManager security,
+            SimpleString managementAddress,
+            Supplier<StorageManager> storage,
+            UnreadableItems unreadable) {
         this.security = security;
         this.managementAddress = managementAddress;
-        this.records = new KeyValueRecords("quorummq.xa-owner", storage);
+        this.records = new KeyValueRecords("quorummq.xa-owner", storage, unreadable);
     }
 
     @Override
@@ -59,7 +64,8 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
 
     /** Returns the owner of a prepared transaction, unless that user may manage the broker. */
     public Optional<String> storedOwner(Xid xid) {
-        return records.find(key(xid));
+        var key = key(xid);
+        return records.find(key, new Label(key, "xa-owner"), user -> user, () -> "");
     }
 
     void recordTenant(@Nullable String user, Transaction tx) {
@@ -118,7 +124,7 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
 
         private void forget() {
             try {
-                if (records.find(key).isPresent()) {
+                if (records.contains(key)) {
                     records.delete(key);
                 }
             } catch (Exception e) {

@@ -45,6 +45,7 @@ final class OwnerCommands {
             changeOfRecord("tenant-require-empty");
     private static final CommandType<RecordRequest, TenantListing> MERGE_RANGES = changeOfRecord("tenant-merge-ranges");
     private static final CommandType<RecordRequest, TenantListing> RESTORE_PART = changeOfRecord("tenant-restore-part");
+    private static final CommandType<RecordRequest, TenantListing> REPAIR = changeOfRecord("tenant-repair");
     private static final CommandType<RecordRequest, TenantListing> RESERVE_NAME = changeOfRecord("tenant-reserve-name");
     private static final CommandType<RecordRequest, TenantListing> RELEASE_NAME = changeOfRecord("tenant-release-name");
     private static final CommandType<Empty, TenantListing> RECORDS = CommandType.reading(
@@ -88,6 +89,7 @@ final class OwnerCommands {
                 handler(DROP, TenantOwnership::drop),
                 handler(REQUIRE_EMPTY, TenantOwnership::requireEmpty),
                 handler(MERGE_RANGES, TenantOwnership::mergeRanges),
+                handler(REPAIR, TenantOwnership::repair),
                 handler(RESERVE_NAME, TenantOwnership::reserveName),
                 handler(RELEASE_NAME, TenantOwnership::releaseName),
                 CommandHandler.immediate(
@@ -156,6 +158,11 @@ final class OwnerCommands {
 
     CompletableFuture<?> restorePart(int shard, Tenant tenant) {
         return change(shard, RESTORE_PART, tenant);
+    }
+
+    /** Needs no feature level, because only a version that knows this command reports an unreadable record. */
+    CompletableFuture<?> repair(int shard, Tenant tenant) {
+        return change(shard, REPAIR, tenant);
     }
 
     CompletableFuture<?> mergeRanges(int shard, Tenant tenant) {

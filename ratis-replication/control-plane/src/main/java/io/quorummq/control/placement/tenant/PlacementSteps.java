@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -69,13 +71,18 @@ final class PlacementSteps {
         this.owners = owners;
     }
 
+    /** Creates a tenant, or replaces the unreadable records of an existing one. */
     void create(Tenant tenant, OptionalInt shard) {
+        if (tenants.exists(tenant.name()) && repair(tenant)) {
+            return;
+        }
         var placed = tenant.onShard(shard.orElseGet(this::emptiestShard));
         if (!tenants.exists(tenant.name())) {
             // An interrupted deletion may have left the ranges of a previous tenant.
             changeLayout(now -> now.withRanges(tenant.name(), NameRanges.NONE));
         }
-        var needsReservation = !tenants.get(TenantName.DEFAULT).shards().equals(Set.of(0));
+        var needsReservation =
+                !tenants.get(TenantName.DEFAULT).requireReadable().shards().equals(Set.of(0));
         await(tenants.create(needsReservation ? withReservedName(placed) : placed));
         if (settle(tenant.name()).isEmpty()) {
             throw new IllegalStateException("the owner of the new tenant " + tenant.name()
@@ -83,8 +90,64 @@ final class PlacementSteps {
         }
     }
 
+    /** Rebuilds a tenant's unreadable records from the layout and its other records, and returns whether it had any. */
+    private boolean repair(Tenant requested) {
+        var name = requested.name();
+        var now = layout.current();
+        var placed = requested.onShard(now.shardOf(name)).withRanges(now.rangesOf(name));
+        var known = recordsByShard(name);
+        if (known.values().stream().noneMatch(Tenant::isUnreadable)) {
+            return false;
+        }
+        if (!layout.current().equals(now)
+                || now.runningSplit()
+                        .filter(split -> split.tenant().equals(name))
+                        .isPresent()) {
+            throw CmqError.INTERNAL_ERROR.explained("tenant " + name
+                    + " was not repaired, because its shards may be changing: try again when the split has ended");
+        }
+        // A shard that owns no part may still have the record of a deleted tenant of this name.
+        long createdMillis = known.entrySet().stream()
+                .filter(entry -> entry.getKey() == 0 || placed.shards().contains(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .filter(record -> !record.isUnreadable())
+                .map(Tenant::createdMillis)
+                .findFirst()
+                .orElseGet(() -> tenants.prepare(requested).createdMillis());
+        var rebuilt = placed.createdAt(createdMillis);
+        known.forEach((shard, record) -> {
+            if (record.isUnreadable()) {
+                var own = rebuilt.shards().contains(shard)
+                        ? rebuilt
+                        : rebuilt.reference().with(rebuilt.limits());
+                CompletionStage<?> stored = shard == 0 ? tenants.ownership().repair(own) : owners.repair(shard, own);
+                await(stored);
+            }
+        });
+        return true;
+    }
+
+    /** Skips the unavailable shards if the record of shard 0 is readable, because no other is needed then. */
+    private Map<Integer, Tenant> recordsByShard(TenantName name) {
+        var own = tenants.get(name);
+        var known = new TreeMap<>(Map.of(0, own));
+        var listings = IntStream.range(1, layout.current().shardCount())
+                .mapToObj(owners::records)
+                .map(listing -> own.isUnreadable() ? listing : listing.exceptionally(unavailable -> List.of()))
+                .toList();
+        for (var shard = 1; shard <= listings.size(); shard++) {
+            for (var record : await(listings.get(shard - 1))) {
+                if (record.name().equals(name)) {
+                    known.put(shard, record);
+                }
+            }
+        }
+        return known;
+    }
+
     private int defaultTenantShard() {
-        return tenants.get(TenantName.DEFAULT).shard();
+        var recorded = tenants.get(TenantName.DEFAULT);
+        return recorded.isUnreadable() ? layout.current().shardOf(TenantName.DEFAULT) : recorded.shard();
     }
 
     /** Reserves the name of a new tenant on the default tenant's shards, and returns it with its creation time. */
@@ -111,7 +174,7 @@ final class PlacementSteps {
             step.accept(shard);
             await(owners.records(shard)).stream()
                     .filter(record -> record.name().equals(tenant.name()))
-                    .forEach(record -> found.addAll(record.shards()));
+                    .forEach(record -> found.addAll(record.requireReadable().shards()));
         }
     }
 
@@ -173,7 +236,7 @@ final class PlacementSteps {
      */
     Optional<Tenant> settle(TenantName name) {
         while (true) {
-            var recorded = tenants.ownership().find(name);
+            var recorded = tenants.ownership().find(name).map(Tenant::requireReadable);
             if (recorded.isEmpty() || recorded.get().shard() == 0) {
                 changeLayout(now -> recorded.isEmpty() ? now.withoutTenant(name) : now.withTenant(name, 0));
                 return recorded;
@@ -237,7 +300,11 @@ final class PlacementSteps {
             var after = before;
             var obsolete = new HashSet<>(before.tenants().keySet());
             for (var tenant : tenants.ownership().records()) {
-                if (tenant.shard() != 0 && !obsolete.remove(tenant.name()) && tenant.shard() < before.shardCount()) {
+                if (tenant.isUnreadable()) {
+                    obsolete.remove(tenant.name());
+                } else if (tenant.shard() != 0
+                        && !obsolete.remove(tenant.name())
+                        && tenant.shard() < before.shardCount()) {
                     after = after.withTenant(tenant.name(), tenant.shard());
                 }
             }
@@ -264,7 +331,7 @@ final class PlacementSteps {
             var record = known.get(tenant.name());
             if ((tenant.name().isDefault() || !tenant.ranges().isEmpty())
                     && tenant.shards().contains(shard)
-                    && (record == null || tenant.isLostIn(record, shard))) {
+                    && (record == null || (!record.isUnreadable() && tenant.isLostIn(record, shard)))) {
                 await(owners.restorePart(shard, tenant));
             }
         }
@@ -276,7 +343,7 @@ final class PlacementSteps {
     List<TenantName> disagreements(int shard, List<Tenant> theirs) {
         var owned = new HashSet<Tenant>();
         theirs.forEach(tenant -> owned.add(tenant.reference()));
-        return tenants.ownership().records().stream()
+        return records().stream()
                 .filter(tenant -> tenant.shard() == shard)
                 .filter(tenant ->
                         !owned.contains(tenant.reference()) || layout.current().shardOf(tenant.name()) != shard)
@@ -305,7 +372,7 @@ final class PlacementSteps {
      */
     List<Tenant> unreserved(int shard, List<Tenant> theirs) {
         var known = theirs.stream().map(Tenant::name).collect(Collectors.toSet());
-        return tenants.ownership().records().stream()
+        return records().stream()
                 .filter(tenant -> !known.contains(tenant.name()) && hasDefaultTenant(shard))
                 .toList();
     }
@@ -332,6 +399,7 @@ final class PlacementSteps {
         var ownership = tenants.ownership();
         var exists = ownership
                 .find(theirs.name())
+                .map(Tenant::requireReadable)
                 .filter(recorded -> recorded.createdMillis() == theirs.createdMillis())
                 .isPresent();
         var merged = theirs.withRanges(theirs.ranges().merge(layout.current().rangesOf(theirs.name())));
@@ -347,9 +415,11 @@ final class PlacementSteps {
         }
     }
 
-    /** Returns shard 0's own records. */
+    /** Returns shard 0's own readable records. */
     List<Tenant> records() {
-        return tenants.ownership().records();
+        return tenants.ownership().records().stream()
+                .filter(tenant -> !tenant.isUnreadable())
+                .toList();
     }
 
     /** Releases the names that a shard of the default tenant has reserved for tenants that do not exist. */

@@ -138,7 +138,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
     @Override
     public CompletionStage<List<TenantStatistics>> statistics(TenantName name) {
         var local = shards.metadata().serving().map(OwnerCommands::tenants);
-        var recorded = local.map(tenants -> tenants.get(name));
+        var recorded = local.map(tenants -> tenants.get(name)).filter(tenant -> !tenant.isUnreadable());
         if (recorded.filter(tenant -> tenant.shards().equals(Set.of(0))).isPresent()) {
             return CompletableFuture.completedStage(local.orElseThrow().statistics(name::equals));
         }
@@ -203,7 +203,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
                     .forEach(tenant -> attempt(() -> steps.restoreIfUnrecorded(tenant)));
             steps.unreserved(shard, theirs).forEach(tenant -> attempt(() -> steps.reserveName(shard, tenant)));
             theirs.forEach(tenant -> attempt(() -> steps.updatePart(shard, tenant)));
-            steps.releaseUnusedNames(shard, theirs);
+            attempt(() -> steps.releaseUnusedNames(shard, theirs));
         });
     }
 

@@ -19,6 +19,7 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.thread.Threads;
 import jakarta.jms.JMSException;
+import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,6 +112,11 @@ final class UnreadableDefinitionsTest {
                         .hasMessageContaining("stored filter of queue orders");
             }
             assertThat(clients.receive(Protocol.CORE, "orders")).isEqualTo("kept");
+        }
+        try (var connection = engine.core()) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            session.createProducer(session.createQueue("orders")).send(session.createTextMessage("lost"));
+            assertThatThrownBy(session::commit).hasMessageContaining("stored filter of queue orders");
         }
         server().destroyQueue(SimpleString.of("orders"), null, false, true, false);
         engine.create();

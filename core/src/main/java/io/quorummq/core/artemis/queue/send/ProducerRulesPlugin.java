@@ -69,6 +69,20 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
         }
     }
 
+    /** Fails the transaction of a message that was rejected later, while it was being routed. */
+    @Override
+    public void onSendException(
+            ServerSession session,
+            Transaction tx,
+            Message message,
+            boolean direct,
+            boolean noAutoCreateQueue,
+            Exception failure) {
+        if (failure instanceof SendRejectedException rejection) {
+            SendTransaction.fail(session, tx, rejection);
+        }
+    }
+
     /** Rejects a message that is sent outside a transaction, or prepares it for being stored. */
     public void check(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
         var send = new ClientSend(session, null, message, address, null, clock);

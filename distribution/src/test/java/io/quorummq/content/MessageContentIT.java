@@ -22,6 +22,14 @@ import org.slf4j.LoggerFactory;
 final class MessageContentIT {
     private static final Logger LOG = LoggerFactory.getLogger(MessageContentIT.class);
 
+    static {
+        // The AMQP client leaks buffers, so a long search leaves them to the garbage collector.
+        if (Integer.getInteger(SearchRound.PROPERTY + "minutes", 0) > 0) {
+            System.setProperty("io.netty.allocator.type", "unpooled");
+            System.setProperty("io.netty.maxDirectMemory", "0");
+        }
+    }
+
     @TempDir
     private Path directory;
 

@@ -38,7 +38,7 @@ record AmqpValues(DataInputStream in, BodyEncoder out) {
         var count = 0;
         for (; in.available() > 0; count++) {
             requireCount((isMap ? count / 2 : count) + 1);
-            valueToAmqp(isMap && count % 2 == 0 ? OpenWireValues.STRING : in.readUnsignedByte());
+            valueToAmqp(in.readUnsignedByte());
         }
         return count;
     }

@@ -39,7 +39,7 @@ final class BodyEncoder extends DataOutputStream {
             return StoredBody.length(message) > ConversionMemory.ofThisProcess().bytesMax()
                     ? 0
                     : measure(values).size();
-        } catch (IOException malformedOrTooLarge) {
+        } catch (IOException | StackOverflowError malformedOrTooLarge) {
             return 0; // Decoding reports the reason.
         }
     }

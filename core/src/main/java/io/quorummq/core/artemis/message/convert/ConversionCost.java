@@ -26,6 +26,9 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
     /** A decoded text exists as a string, as core text of twice the size, and twice more while its buffer grows. */
     private static final int COPIES_WHEN_DECODED = 8;
 
+    /** How many times a byte counts toward the limit if it is decoded as a whole. */
+    private static final int DECODED_WEIGHT = 3;
+
     /** The objects for the values of a map or a list, for each stored byte and for the most values that are decoded. */
     private static final int VALUE_BYTES_PER_BYTE = 32;
 
@@ -62,15 +65,18 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
                 ? LargeAmqpBody.of(amqp, format).map(body -> inPieces(body, bytes))
                 : LargeCoreBody.of(message.toCore(), format).map(body -> inPieces(body, bytes));
         // Decoding takes the most where text doubles or values become JSON.
-        var weight = message instanceof AMQPMessage || format == WireFormat.STOMP || format == WireFormat.MQTT ? 3 : 2;
+        var weight = message instanceof AMQPMessage || format == WireFormat.STOMP || format == WireFormat.MQTT
+                ? DECODED_WEIGHT
+                : 2;
         return inPieces.orElseGet(
                 () -> new ConversionCost(COPIES_WHEN_DECODED * bytes + valueBytes(bytes), weight * bytes));
     }
 
     /** Values reach the core encoding by way of OpenWire's, so both exist at once. */
     private static ConversionCost inPieces(LargeAmqpBody body, long bytes) {
-        return new ConversionCost(
-                body.hasValues() ? (1 + COPIES_IN_PIECES) * body.valueBytes() : COPIES_IN_PIECES * bytes, bytes);
+        var pieces = body.hasValues() ? (1 + COPIES_IN_PIECES) * body.valueBytes() : COPIES_IN_PIECES * bytes;
+        var decoded = body.decodedBytes();
+        return new ConversionCost(pieces + COPIES_WHEN_DECODED * decoded, bytes + (DECODED_WEIGHT - 1) * decoded);
     }
 
     private static ConversionCost inPieces(LargeCoreBody body, long bytes) {
@@ -88,7 +94,7 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
         }
         var bytes = StoredBody.unreadBytes(message);
         var hasValues = message instanceof AMQPMessage amqp
-                ? LargeAmqpBody.of(amqp).isEmpty()
+                ? !LargeAmqpBody.isFlat(amqp)
                 : message.toCore().getType() == Message.MAP_TYPE
                         || message.toCore().getType() == Message.STREAM_TYPE;
         return COPIES_WHEN_DECODED * bytes + (hasValues ? valueBytes(bytes) : 0);

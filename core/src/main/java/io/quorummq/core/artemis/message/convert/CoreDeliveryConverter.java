@@ -82,7 +82,9 @@ final class CoreDeliveryConverter implements DeliveryConverter {
             return converted(message, BodySections.withFooter(message));
         }
         var head = converted(message, large.get().placeholder());
-        return PreparedMessage.of(head, large.get().convert(head.getType(), format), format);
+        return large.get().isShort()
+                ? head
+                : PreparedMessage.of(head, large.get().convert(head.getType(), format), format);
     }
 
     private ICoreMessage converted(AMQPMessage message, List<Section> sections) throws ConversionException {

@@ -95,7 +95,7 @@ public final class IncomingBody {
         try (var in = StoredBody.open(raw, isCompressed)) {
             switch (type) {
                 case Message.TEXT_TYPE -> writeText(in, in.readInt(), TextEncoding.OPENWIRE, out);
-                case Message.MAP_TYPE, Message.STREAM_TYPE -> new OpenWireValues(in, out).toCore(type);
+                case Message.MAP_TYPE, Message.STREAM_TYPE -> new OpenWireValues(in, out).toCore(type, false);
                 case Message.BYTES_TYPE -> BodyEncoder.copy(in, length, out);
                 case Message.OBJECT_TYPE -> out.writeSized(in::transferTo);
                 default -> in.transferTo(out);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
-import io.quorummq.core.memory.ConversionMemory;
 import java.io.DataInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -32,7 +31,6 @@ final class LargeAmqpBody {
     private static final int VALUE = 0x77;
     private static final int FOOTER = 0x78;
     private static final int SECTIONS_MAX = 250_000;
-    private static final int FOOTER_BYTES_MAX = 256 << 10;
     private static final int NAME_BYTES_MAX = 64;
 
     /** The symbolic descriptors, from the header to the footer. */
@@ -49,8 +47,10 @@ final class LargeAmqpBody {
 
     private final Message message;
     private final List<Range> parts = new ArrayList<>();
-    private Range footer = new Range(0, 0, EncodingCodes.NULL);
-    private long bodySection = DATA;
+    private Range footer = Range.NONE;
+    private Range shortValue = Range.NONE;
+    private long bodySection;
+    private boolean hasElements;
     private byte encoding;
     private long position;
     private int valueBytes;
@@ -59,12 +59,12 @@ final class LargeAmqpBody {
         this.message = message;
     }
 
-    /** Finds a string or bytes in the message's file. Returns empty for a small body, and for any other type or encoding. */
-    static Optional<LargeAmqpBody> of(AMQPMessage message) {
-        return find(message).filter(body -> !body.hasValues() && !body.staysEncoded());
+    /** Returns whether the body is large and has no values inside of others, so that decoding creates few objects. */
+    static boolean isFlat(AMQPMessage message) {
+        return find(message).filter(body -> !body.hasElements).isPresent();
     }
 
-    /** Also finds other values that this protocol can get in pieces, which takes reading it. */
+    /** Reads the body. Returns empty if it is small, malformed or beyond the limits for this protocol. */
     static Optional<LargeAmqpBody> of(AMQPMessage message, WireFormat format) {
         return find(message).filter(body -> body.measure(format));
     }
@@ -75,20 +75,24 @@ final class LargeAmqpBody {
         }
         var body = new LargeAmqpBody(message);
         try (var in = StoredBody.open(message)) {
+            var values = new AmqpValueReader(in);
+            var metadata = new AmqpValueReader(in);
             for (var count = 0; body.position < StoredBody.length(message); count++) {
-                if (count == SECTIONS_MAX || !body.scanSection(in)) {
+                if (count == SECTIONS_MAX || !body.scanSection(in, values, metadata)) {
                     return Optional.empty();
                 }
             }
-        } catch (IOException malformed) {
+            body.hasElements = values.hasSkippedElements();
+        } catch (IOException | StackOverflowError malformed) {
             return Optional.empty(); // Decoding reports the reason.
         }
         return body.parts.isEmpty() ? Optional.empty() : Optional.of(body);
     }
 
-    private boolean scanSection(DataInputStream in) throws IOException {
+    private boolean scanSection(DataInputStream in, AmqpValueReader values, AmqpValueReader metadata)
+            throws IOException {
         var start = position;
-        if (footer.length() > 0 || number(in, 1) != EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
+        if (number(in, 1) != EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
             return false;
         }
         var section = switch ((byte) number(in, 1)) {
@@ -102,21 +106,14 @@ final class LargeAmqpBody {
             return false;
         }
         var type = (byte) number(in, 1);
-        var describedType = type;
-        while (section == VALUE && describedType == EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
-            skipContent(in, (byte) number(in, 1));
-            describedType = (byte) number(in, 1);
-        }
-        var length = skipContent(in, describedType);
+        var contentStart = position + AmqpValueReader.sizeWidth(type);
+        var isBody = section >= DATA && section <= VALUE;
+        position += (isBody ? values : metadata).skip(type);
         var whole = new Range(start, position - start, type);
-        if (section == FOOTER) {
+        if (section == FOOTER && footer.length() == 0) {
             footer = whole;
-            return length <= FOOTER_BYTES_MAX;
         }
-        encoding = type;
-        return section < DATA
-                ? parts.isEmpty()
-                : addPart(section, staysEncoded() ? whole : new Range(position - length, length, type));
+        return !isBody || addPart(section, whole, new Range(contentStart, position - contentStart, type));
     }
 
     private int sectionNamed(DataInputStream in, long length) throws IOException {
@@ -124,30 +121,37 @@ final class LargeAmqpBody {
         return HEADER + SECTION_NAMES.indexOf(TextEncoding.AMQP.readShort(in, (int) Math.min(length, NAME_BYTES_MAX)));
     }
 
-    private long skipContent(DataInputStream in, byte type) throws IOException {
-        var width = AmqpValueReader.sizeWidth(type);
-        var length = width == 0 ? AmqpValueReader.fixedWidth(type) : number(in, width);
-        in.skipNBytes(length);
-        position += length;
-        return length;
-    }
-
-    private boolean addPart(long section, Range content) {
-        var isInOrder = parts.isEmpty() || (section != VALUE && section == bodySection);
-        bodySection = section;
-        parts.add(content);
-        return isInOrder
-                && switch (encoding) {
-                    case EncodingCodes.VBIN8, EncodingCodes.VBIN32 -> section == VALUE || section == DATA;
-                    case EncodingCodes.LIST32 -> section == VALUE || section == SEQUENCE;
-                    case EncodingCodes.LIST0, EncodingCodes.LIST8 -> section == SEQUENCE;
-                    case EncodingCodes.STR32, EncodingCodes.MAP32 -> section == VALUE;
-                    default -> section == VALUE && staysEncoded();
+    /** As in a small message, the first section decides the kind of the body, and those of another kind are ignored. */
+    private boolean addPart(long section, Range whole, Range content) {
+        if (parts.isEmpty()) {
+            bodySection = section;
+            encoding = whole.type();
+            shortValue = section == VALUE && whole.length() <= BodyPieces.PIECE_BYTES ? whole : Range.NONE;
+        } else if (section != bodySection || section == VALUE) {
+            return true;
+        }
+        parts.add(staysEncoded() ? whole : content);
+        return section == VALUE
+                || switch (whole.type()) {
+                    case EncodingCodes.VBIN8, EncodingCodes.VBIN32 -> section == DATA;
+                    case EncodingCodes.LIST0, EncodingCodes.LIST8, EncodingCodes.LIST32 -> section == SEQUENCE;
+                    default -> whole.type() == EncodingCodes.NULL;
                 };
     }
 
+    /** Returns whether other sections make the message large, so that the {@link #placeholder} has the body itself. */
+    boolean isShort() {
+        return shortValue.length() > 0;
+    }
+
+    /** Returns the size of the sections that are decoded as a whole. */
+    long decodedBytes() {
+        return footer.length() + shortValue.length();
+    }
+
     boolean hasValues() {
-        return bodySection == SEQUENCE || encoding == EncodingCodes.MAP32 || encoding == EncodingCodes.LIST32;
+        return !isShort()
+                && (bodySection == SEQUENCE || AmqpValueReader.isMap(encoding) || AmqpValueReader.isList(encoding));
     }
 
     /** Returns the size of a map or list as the {@link ValueWriter} writes it. */
@@ -157,20 +161,15 @@ final class LargeAmqpBody {
 
     /** Returns whether consumers get the whole section as bytes, because no core message can hold its value. */
     private boolean staysEncoded() {
-        return encoding == EncodingCodes.ARRAY32 || encoding == EncodingCodes.DESCRIBED_TYPE_INDICATOR;
+        return bodySection == VALUE
+                && !hasValues()
+                && encoding != EncodingCodes.STR32
+                && encoding != EncodingCodes.VBIN32;
     }
 
     /** Returns whether the values are well-formed and within the limits. */
     private boolean measure(WireFormat format) {
-        if (staysEncoded()) {
-            try (var in = StoredBody.open(message)) {
-                if (position <= ConversionMemory.ofThisProcess().bytesMax()) {
-                    new AmqpValueReader(new DataInputStream(new JoinedParts(in))).skip(0);
-                }
-            } catch (IOException malformed) {
-                return false;
-            }
-        } else if (hasValues()) {
+        if (hasValues()) {
             valueBytes = BodyEncoder.sizeOfValues(message, out -> writeValues(out, format));
             return valueBytes > 0;
         }
@@ -178,7 +177,7 @@ final class LargeAmqpBody {
     }
 
     private void writeValues(BodyEncoder out, WireFormat format) throws IOException {
-        var isMap = encoding == EncodingCodes.MAP32;
+        var isMap = AmqpValueReader.isMap(encoding);
         var writer = new ValueWriter(out, format, isMap);
         try (var file = StoredBody.open(message)) {
             var reader = new AmqpValueReader(new DataInputStream(new JoinedParts(file)));
@@ -188,7 +187,10 @@ final class LargeAmqpBody {
                     writer.begin(count);
                 }
                 for (var i = 0; i < count; i++) {
-                    writer.add(isMap ? reader.key() : "", reader.item());
+                    if (isMap) {
+                        writer.key(reader.key());
+                    }
+                    writer.add(reader.item());
                 }
             }
         }
@@ -207,27 +209,33 @@ final class LargeAmqpBody {
     /** Returns a tiny body to which Artemis gives the same message type as to this one, followed by the footer. */
     List<Section> placeholder() throws IOException {
         var sections = new ArrayList<Section>();
-        if (bodySection == SEQUENCE) {
+        if (isShort()) {
+            sections.addAll(decoded(shortValue));
+        } else if (bodySection == SEQUENCE) {
             sections.add(new AmqpSequence(List.of()));
         } else if (bodySection == VALUE) {
             sections.add(new AmqpValue(
                     switch (encoding) {
                         case EncodingCodes.STR32 -> "";
-                        case EncodingCodes.MAP32 -> Map.of();
-                        case EncodingCodes.LIST32 -> List.of();
+                        case EncodingCodes.MAP8, EncodingCodes.MAP32 -> Map.of();
+                        case EncodingCodes.LIST8, EncodingCodes.LIST32 -> List.of();
                         default -> new Binary(new byte[0]);
                     }));
         } else {
             sections.add(new Data(new Binary(isUtf8() ? new byte[0] : new byte[] {-1})));
         }
         if (footer.length() > 0) {
-            try (var in = StoredBody.open(message)) {
-                in.skipNBytes(footer.start());
-                var encoded = ReadableBuffer.ByteBufferReader.wrap(in.readNBytes((int) footer.length()));
-                sections.addAll(BodySections.decoded(encoded, true));
-            }
+            sections.addAll(decoded(footer));
         }
         return sections;
+    }
+
+    private List<Section> decoded(Range section) throws IOException {
+        try (var in = StoredBody.open(message)) {
+            in.skipNBytes(section.start());
+            return BodySections.decoded(
+                    ReadableBuffer.ByteBufferReader.wrap(in.readNBytes((int) section.length())), true);
+        }
     }
 
     private boolean isUtf8() throws IOException {
@@ -245,7 +253,7 @@ final class LargeAmqpBody {
             var values = BodyPieces.encode(out -> writeValues(out, format));
             return format == WireFormat.OPENWIRE || format == WireFormat.STOMP
                     ? values
-                    : BodyPieces.encode(out -> new OpenWireValues(values.open(), out).toCore(type));
+                    : BodyPieces.encode(out -> new OpenWireValues(values.open(), out).toCore(type, true));
         }
         return format.withPrefix(
                 type, BodyPieces.of(out -> writeTo(out, type == Message.TEXT_TYPE ? format.text() : null)));
@@ -263,7 +271,9 @@ final class LargeAmqpBody {
         }
     }
 
-    private record Range(long start, long length, byte type) {}
+    private record Range(long start, long length, byte type) {
+        static final Range NONE = new Range(0, 0, EncodingCodes.NULL);
+    }
 
     /** Skips what lies between the parts, because a character can span two of them. Supports only reads. */
     private final class JoinedParts extends FilterInputStream {

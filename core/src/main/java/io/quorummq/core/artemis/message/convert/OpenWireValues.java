@@ -53,7 +53,8 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
         return WIDTHS[code];
     }
 
-    void toCore(byte type) throws IOException {
+    /** Converts the body of a client, or that of a {@link ValueWriter}, whose keys have a type. */
+    void toCore(byte type, boolean hasTypedKeys) throws IOException {
         if (type == Message.STREAM_TYPE) {
             for (var code = in.read(); code >= 0; code = in.read()) {
                 valueToCore(code, true);
@@ -64,7 +65,8 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
         out.writeByte(DataConstants.NOT_NULL);
         out.writeInt(count);
         for (var i = 0; i < count; i++) {
-            textToCore(in.readUnsignedShort(), false);
+            var isLong = hasTypedKeys && in.readUnsignedByte() == BIG_STRING;
+            textToCore(isLong ? in.readInt() : in.readUnsignedShort(), false);
             valueToCore(in.readUnsignedByte(), false);
         }
     }
@@ -110,13 +112,14 @@ record OpenWireValues(DataInputStream in, BodyEncoder out) {
         if (type == Message.STREAM_TYPE) {
             values.begin(0);
             for (var code = in.read(); code >= 0 && out.size() <= bytesMax; code = in.read()) {
-                values.add("", code == DataConstants.STRING ? streamTextFromCore() : valueFromCore((byte) code));
+                values.add(code == DataConstants.STRING ? streamTextFromCore() : valueFromCore((byte) code));
             }
         } else {
             var count = in.readByte() == DataConstants.NULL ? 0 : in.readInt();
             values.begin(count);
             for (var i = 0; i < count && out.size() <= bytesMax; i++) {
-                values.add(TextEncoding.CORE.readShort(in, in.readInt()), valueFromCore(in.readByte()));
+                values.key(TextEncoding.CORE.readValue(in, in.readInt()));
+                values.add(valueFromCore(in.readByte()));
             }
         }
         values.end();

@@ -96,7 +96,6 @@ enum TextEncoding {
     static final int PIECE_BYTES = 16 << 10;
 
     private static final int CHARACTER_BYTES_MAX = 4;
-    private static final int KEY_BYTES_MAX = 128 << 10;
 
     abstract String decode(byte[] bytes, int length) throws IOException;
 
@@ -112,10 +111,10 @@ enum TextEncoding {
         return piece.length;
     }
 
-    /** Reads a key or another short text as a whole. */
+    /** Reads a short text as a whole. */
     String readShort(DataInputStream in, int length) throws IOException {
-        if (length < 0 || length > KEY_BYTES_MAX) {
-            throw new IOException("a string in the body has " + length + " bytes; allowed: 0 to " + KEY_BYTES_MAX);
+        if (length < 0 || length > PIECE_BYTES) {
+            throw new IOException("a string in the body has " + length + " bytes; allowed: 0 to " + PIECE_BYTES);
         }
         var bytes = new byte[length];
         in.readFully(bytes);

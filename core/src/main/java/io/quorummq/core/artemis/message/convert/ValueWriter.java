@@ -6,11 +6,13 @@ import io.quorummq.core.memory.ConversionMemory;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a map or list one value at a time, as JSON for STOMP and otherwise in OpenWire's encoding. A value is a JMS primitive, a
- * short string, or one of the nested types, which read the stored body while they are written.
+ * short string, or one of the nested types, which read the stored body while they are written. OpenWire limits the length of
+ * keys, so on the way to another protocol they are written like values.
  */
 final class ValueWriter {
     /** Has room for the largest converted body as Base64. Escapes can take far more. */
@@ -19,13 +21,17 @@ final class ValueWriter {
     /** A multiple of three, so that only the last piece is padded. */
     private static final int BASE64_PIECE_BYTES = 12 << 10;
 
+    private static final int OPENWIRE_KEY_BYTES_MAX = 0xffff;
+
     private final BodyEncoder out;
+    private final WireFormat format;
     private final boolean isJson;
     private final boolean isMap;
     private String separator = "";
 
     ValueWriter(BodyEncoder out, WireFormat format, boolean isMap) {
         this.out = out;
+        this.format = format;
         this.isJson = !format.hasValues();
         this.isMap = isMap;
     }
@@ -39,23 +45,36 @@ final class ValueWriter {
         }
     }
 
-    /** The key matters only for a map. */
-    void add(String key, @Nullable Object value) throws IOException {
+    /** Writes the key of the next value of a map, which is a string or a {@link Text}. */
+    void key(Object key) throws IOException {
         if (isJson) {
-            writeJsonPiece(separator + (isMap ? JsonValueRenderer.of(key) + ":" : ""));
+            writeLimited(separator);
+            separator = "";
+            renderKey(key, this::writeLimited);
+        } else if (format == WireFormat.OPENWIRE) {
+            var whole = new StringBuilder();
+            writeText(key, piece -> {
+                if (whole.append(piece).length() > OPENWIRE_KEY_BYTES_MAX) {
+                    throw new IOException("a map key is too long; allowed: " + OPENWIRE_KEY_BYTES_MAX + " bytes");
+                }
+            });
+            out.writeUTF(whole.toString());
+        } else {
+            add(key);
+        }
+    }
+
+    void add(@Nullable Object value) throws IOException {
+        if (isJson) {
+            writeLimited(separator);
             separator = ",";
             // A nested value is a string that contains JSON, as in every other protocol.
-            renderFlat(value, this::writeJsonPiece);
-            return;
-        }
-        if (isMap) {
-            out.writeUTF(key);
-        }
-        if (value instanceof Bytes bytes) {
+            renderFlat(value, this::writeLimited);
+        } else if (value instanceof Bytes bytes) {
             out.writeBinary(OpenWireValues.BYTES, bytes.in(), bytes.length());
         } else if (value instanceof Text text) {
             out.writeByte(OpenWireValues.BIG_STRING);
-            out.writeSized(same -> text.writeTo(text instanceof Json ? this::writeJsonPiece : this::writePiece));
+            out.writeSized(same -> text.writeTo(text instanceof Rendered ? this::writeLimited : this::writePiece));
         } else {
             OpenWireValues.writePrimitive(value, out);
         }
@@ -69,10 +88,23 @@ final class ValueWriter {
 
     /** Writes a value as {@link JsonValueRenderer} does. */
     static void render(@Nullable Object value, TextEncoding.Sink json) throws IOException {
-        if (value instanceof Json nested) {
+        if (value instanceof Rendered nested) {
             nested.writeTo(json);
         } else {
             renderFlat(value, json);
+        }
+    }
+
+    static void renderKey(Object key, TextEncoding.Sink json) throws IOException {
+        renderFlat(key, json);
+        json.write(":");
+    }
+
+    static void writeText(Object text, TextEncoding.Sink sink) throws IOException {
+        if (text instanceof Text pieces) {
+            pieces.writeTo(sink);
+        } else {
+            sink.write(text.toString());
         }
     }
 
@@ -87,7 +119,7 @@ final class ValueWriter {
         }
     }
 
-    private void writeJsonPiece(String piece) throws IOException {
+    private void writeLimited(String piece) throws IOException {
         writePiece(piece);
         if (out.size() > JSON_BYTES_MAX) {
             throw new IOException("the body is too large as JSON; allowed: up to " + JSON_BYTES_MAX + " bytes");
@@ -110,17 +142,21 @@ final class ValueWriter {
         void writeTo(TextEncoding.Sink sink) throws IOException;
     }
 
-    /** A compound AMQP value. */
-    interface Json extends Text {}
+    /** The JSON of a compound AMQP value or the text of such a key, which can be far larger than what is stored. */
+    interface Rendered extends Text {}
 
     /** A binary value, whose text is Base64. */
     record Bytes(DataInputStream in, int length) implements Text {
         @Override
         public void writeTo(TextEncoding.Sink sink) throws IOException {
+            writeTo(sink, Base64.getEncoder()::encodeToString);
+        }
+
+        void writeTo(TextEncoding.Sink sink, Function<byte[], String> form) throws IOException {
             for (var left = length; left != 0; ) {
                 var piece = new byte[BodyEncoder.pieceBytes(left, BASE64_PIECE_BYTES)];
                 in.readFully(piece);
-                sink.write(Base64.getEncoder().encodeToString(piece));
+                sink.write(form.apply(piece));
                 left -= piece.length;
             }
         }

@@ -65,7 +65,10 @@ final class OutboxTest {
         shards = new ForwardingShards(
                 directory,
                 home -> TestEngine.withBrokerXml(
-                        home, xml -> RawProducer.withProtocols(xml).replace("</address-settings>", SETTINGS)));
+                        home,
+                        xml -> RawProducer.withProtocols(xml)
+                                .replace("</address-settings>", SETTINGS)
+                                .replace("<journal-file-size>1M", "<journal-file-size>10M")));
         producers = new ProtocolTestClients(shards.source);
         consumers = new ProtocolTestClients(shards.owner);
     }
@@ -75,6 +78,29 @@ final class OutboxTest {
         producers.close();
         consumers.close();
         shards.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CORE", "AMQP"})
+    void largeBodyWaitsInAFileAndNotInMemory(Protocol protocol) throws Exception {
+        var queue = "far-file-" + protocol;
+        var body = "z".repeat((int) (Runtime.getRuntime().maxMemory() / 500));
+        shards.network = ForwardingShards.Network.LOSING_REQUESTS;
+        try (var session = producers.session(protocol, Session.SESSION_TRANSACTED)) {
+            ForwardingShards.send(session, queue, List.of(body));
+            session.rollback();
+            ForwardingShards.send(session, queue, List.of(body));
+            session.commit();
+
+            shards.awaitError("the request was lost");
+            assertThat(shards.source.engine().server().getPagingManager().getGlobalSize())
+                    .isLessThan(body.length());
+        } finally {
+            shards.network = ForwardingShards.Network.WORKING;
+        }
+
+        assertThat(shards.drain(queue, 1).equals(List.of(body))).isTrue();
+        await().atMost(PATIENCE).until(() -> shards.source.largeBodies().isEmpty());
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +19,17 @@ public final class BinaryFormat {
 
     public static byte[] write(int expectedBytes, Encoder fields) {
         var bytes = new ByteArrayOutputStream(expectedBytes);
-        try (var out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
-            fields.encode(out);
+        try {
+            write(bytes, fields);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
+    }
+
+    static void write(OutputStream out, Encoder fields) throws IOException {
+        out.write(VERSION);
+        fields.encode(new DataOutputStream(out));
     }
 
     /** Reads a record, or throws {@link IllegalArgumentException} if it is malformed or of a later version. */

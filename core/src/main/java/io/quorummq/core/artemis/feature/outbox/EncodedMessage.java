@@ -2,12 +2,14 @@
 package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.message.convert.MessageCopier;
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.unreadable.UnreadableContent;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -25,15 +27,35 @@ public final class EncodedMessage {
 
     private final boolean isLarge;
     private final byte[] journalRecord;
-    private final byte[] file;
+    private final int fileBytes;
+    private final FileSource file;
 
     private EncodedMessage(boolean isLarge, byte[] journalRecord, byte[] file) {
+        this(isLarge, journalRecord, file.length, () -> new ByteArrayInputStream(file));
+    }
+
+    private EncodedMessage(boolean isLarge, byte[] journalRecord, int fileBytes, FileSource file) {
         this.isLarge = isLarge;
         this.journalRecord = journalRecord;
+        this.fileBytes = fileBytes;
         this.file = file;
     }
 
     public static EncodedMessage of(Message message) throws Exception {
+        return new EncodedMessage(
+                message.isLargeMessage(), recordOf(message), message.isLargeMessage() ? bodyOf(message) : new byte[0]);
+    }
+
+    /** Leaves the body of a large message in its file, which must exist as long as the result is used. */
+    static EncodedMessage referringTo(Message message) throws Exception {
+        if (!(message instanceof LargeServerMessage large)) {
+            return of(message);
+        }
+        var fileBytes = Math.toIntExact(large.getLargeBody().getBodySize());
+        return new EncodedMessage(true, recordOf(message), fileBytes, () -> StoredBody.openStored(message));
+    }
+
+    private static byte[] recordOf(Message message) {
         var head = message;
         if (message.isLargeMessage() && message instanceof ICoreMessage) {
             var headers = new CoreMessage(message.getMessageID(), 0);
@@ -43,8 +65,7 @@ public final class EncodedMessage {
         var persister = head.getPersister();
         var buffer = ActiveMQBuffers.dynamicBuffer(persister.getEncodeSize(head));
         persister.encode(buffer, head);
-        return new EncodedMessage(
-                message.isLargeMessage(), remaining(buffer), message.isLargeMessage() ? bodyOf(message) : new byte[0]);
+        return remaining(buffer);
     }
 
     /** Returns the body of a core message, or the file of any large message. */
@@ -70,8 +91,12 @@ public final class EncodedMessage {
         return bytes;
     }
 
+    int fileBytes() {
+        return fileBytes;
+    }
+
     public int size() {
-        return journalRecord.length + file.length;
+        return journalRecord.length + fileBytes;
     }
 
     /** Creates the message with a new storage id. The caller must route or {@linkplain #discard discard} it. */
@@ -87,9 +112,9 @@ public final class EncodedMessage {
         if (head instanceof ICoreMessage) {
             UnreadableContent.of(head).ifPresent(content -> content.attachToLargeCore(large.toMessage()));
         }
-        try {
-            for (var start = 0; start < file.length; start += CHUNK_BYTES) {
-                large.addBytes(Arrays.copyOfRange(file, start, Math.min(file.length, start + CHUNK_BYTES)));
+        try (var in = file.open()) {
+            for (var start = 0; start < fileBytes; start += CHUNK_BYTES) {
+                large.addBytes(in.readNBytes(CHUNK_BYTES));
             }
         } finally {
             large.releaseResources(true, true);
@@ -123,10 +148,20 @@ public final class EncodedMessage {
     public void writeTo(DataOutputStream out) throws IOException {
         out.writeBoolean(isLarge);
         BinaryFormat.writeBytes(out, journalRecord);
-        BinaryFormat.writeBytes(out, file);
+        out.writeInt(fileBytes);
+        try (var in = file.open()) {
+            var read = in.transferTo(out);
+            if (read != fileBytes) {
+                throw new IOException("read " + read + " of the " + fileBytes + " bytes of a large message");
+            }
+        }
     }
 
     public static EncodedMessage readFrom(DataInputStream in) throws IOException {
         return new EncodedMessage(in.readBoolean(), BinaryFormat.readBytes(in), BinaryFormat.readBytes(in));
+    }
+
+    private interface FileSource {
+        InputStream open() throws IOException;
     }
 }

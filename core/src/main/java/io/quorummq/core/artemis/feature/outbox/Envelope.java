@@ -5,6 +5,8 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.RelativeDelay;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -60,7 +62,7 @@ record Envelope(
                 MessageMapper.dueMillis(message),
                 RelativeDelay.isScheduled(message),
                 Objects.toString(origin, ""),
-                EncodedMessage.of(message),
+                EncodedMessage.referringTo(message),
                 HopCount.of(context.getTransaction()));
     }
 
@@ -79,8 +81,12 @@ record Envelope(
         return mode() == ForwardMode.UNDELIVERABLE || (mode() == ForwardMode.BROKER && !deadLetterOf.isEmpty());
     }
 
-    byte[] bytes() {
-        return BinaryFormat.write(HEADER_BYTES + message.size(), out -> {
+    int estimatedBytes() {
+        return HEADER_BYTES + message.size();
+    }
+
+    void writeTo(OutputStream body) throws IOException {
+        BinaryFormat.write(body, out -> {
             out.writeByte(mode().ordinal());
             out.writeUTF(mark.user());
             out.writeUTF(address.toString());

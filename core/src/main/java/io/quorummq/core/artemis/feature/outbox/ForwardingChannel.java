@@ -50,8 +50,14 @@ final class ForwardingChannel {
         return pause.isActive();
     }
 
-    boolean hasCapacity(int shard) {
-        return inFlightTo(shard).get() < IN_FLIGHT_BYTES_MAX;
+    /** Counts a batch as in flight if there is room. This precedes its reading, which all outboxes could otherwise start at once. */
+    boolean reserve(int shard, long bytes) {
+        return inFlightTo(shard).getAndUpdate(taken -> taken < IN_FLIGHT_BYTES_MAX ? taken + bytes : taken)
+                < IN_FLIGHT_BYTES_MAX;
+    }
+
+    void release(int shard, long bytes) {
+        inFlightTo(shard).addAndGet(-bytes);
     }
 
     private AtomicLong inFlightTo(int shard) {
@@ -73,11 +79,7 @@ final class ForwardingChannel {
                         clock.millis(),
                         entries)
                 .bytes();
-        var size = request.length;
-        var response = connected.send(shard, request);
-        inFlightTo(shard).addAndGet(size);
-        return response.whenComplete((receipt, failure) -> inFlightTo(shard).addAndGet(-size))
-                .thenApply(BatchReceipt::parse);
+        return connected.send(shard, request).thenApply(BatchReceipt::parse);
     }
 
     boolean isClosed() {

@@ -4,12 +4,18 @@ package io.quorummq.core.artemis.feature.outbox;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.OutboxName;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.memory.ConversionMemory;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
@@ -20,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The internal queue in which the messages for one address of another shard wait. */
 final class Outbox {
+    /** Larger bodies go from file to file, because every producer could otherwise hold one in memory. */
+    private static final long INLINE_BYTES_MAX =
+            ConversionMemory.ofThisProcess().bytesMax() / 128;
+
     private final ActiveMQServer server;
     private final OutboxName name;
     private final Queue queue;
@@ -78,20 +88,35 @@ final class Outbox {
     }
 
     /** Stores an envelope in the transaction, or else as a write of this thread's operation. */
-    void store(byte[] envelope, long nowMillis, @Nullable Transaction tx) throws Exception {
+    void store(Envelope envelope, long nowMillis, @Nullable Transaction tx) throws Exception {
         var storage = server.getStorageManager();
         try {
             requireSpace();
+            var isInline = envelope.message().fileBytes() <= INLINE_BYTES_MAX;
             var message = new CoreMessage(
-                    storage.generateID(), envelope.length + 2 * queue.getName().sizeof());
+                    storage.generateID(),
+                    (isInline ? envelope.estimatedBytes() : 0)
+                            + 2 * queue.getName().sizeof());
             message.setAddress(queue.getAddress());
             message.setDurable(true);
             message.setTimestamp(nowMillis);
-            message.getBodyBuffer().writeBytes(envelope);
             var context = new RoutingContextImpl(tx);
             context.addQueue(queue.getAddress(), queue);
-            server.getPostOffice()
-                    .processRoute(LargeServerMessageImpl.checkLargeMessage(message, storage), context, false);
+            IncomingBody.Router router = whole -> {
+                server.getPostOffice().processRoute(whole, context, false);
+                return RoutingStatus.OK;
+            };
+            if (isInline) {
+                var bytes = new ByteArrayOutputStream(envelope.estimatedBytes());
+                envelope.writeTo(bytes);
+                message.getBodyBuffer().writeBytes(bytes.toByteArray());
+                router.route(LargeServerMessageImpl.checkLargeMessage(message, storage));
+            } else {
+                IncomingBody.routeAsLarge(storage, message, envelope::writeTo, router);
+            }
+        } catch (IOException e) {
+            throw new ActiveMQIOErrorException(
+                    "failed to store a message in the outbox for " + name.address() + ": " + e.getMessage(), e);
         } finally {
             var release = new ReservationRelease();
             if (tx == null || tx.getState() == Transaction.State.ROLLEDBACK) {

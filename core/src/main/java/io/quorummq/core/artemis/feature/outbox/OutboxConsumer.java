@@ -64,6 +64,15 @@ final class OutboxConsumer implements Consumer {
         }
     }
 
+    long bytesOf(List<MessageReference> refs) {
+        synchronized (queue) {
+            return refs.stream()
+                    .mapToLong(ref ->
+                            Objects.requireNonNull(held.get(ref.getMessageID())).bytes())
+                    .sum();
+        }
+    }
+
     /** Forgets messages whose acknowledgement is durable, and asks the queue for more. */
     void release(List<Long> ids) {
         synchronized (queue) {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.OutboxName;
 import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -32,6 +34,10 @@ final class OutboxForwarder {
 
     private static final Duration RETRY_MIN = Duration.ofMillis(25);
     private static final Duration RETRY_MAX = Duration.ofSeconds(1);
+    private static final int BATCH_COPIES = 4;
+
+    /** Only a large message makes a batch exceed this size. */
+    private static final long LARGE_BATCH_BYTES = 2 << 20;
 
     private final ActiveMQServer server;
     private final ForwardingChannel channel;
@@ -96,24 +102,34 @@ final class OutboxForwarder {
         if (!discarded.isEmpty() || refs.stream().anyMatch(ref -> forwarded.contains(ref.getMessageID()))) {
             // The sequence number stays, because the owner may have stored a batch with it.
             acknowledge(sequence(), discarded, this::forward);
-        } else if (!channel.hasCapacity(shard)) {
-            forwardAfter(RETRY_MIN);
         } else {
             send(shard, refs.subList(0, Math.min(messagesMax, refs.size())));
         }
     }
 
     private void send(int shard, List<MessageReference> refs) {
+        var bytes = consumer.bytesOf(refs);
+        if (!channel.reserve(shard, bytes)) {
+            forwardAfter(RETRY_MIN);
+            return;
+        }
+        var response = ConversionMemory.ofThisProcess()
+                .compute(bytes > LARGE_BATCH_BYTES ? BATCH_COPIES * bytes : 0, () -> readAndSend(shard, refs));
+        BackgroundTasks.whenDone(response, (receipt, failure) -> {
+            channel.release(shard, bytes);
+            execute(failure == null ? () -> received(receipt) : () -> failed(failure));
+        });
+    }
+
+    private CompletableFuture<BatchReceipt> readAndSend(int shard, List<MessageReference> refs) {
         try {
             var entries = new ArrayList<ForwardBatch.Entry>();
             for (var ref : refs) {
                 entries.add(new ForwardBatch.Entry(ref.getMessageID(), EncodedMessage.bodyOf(ref.getMessage())));
             }
-            BackgroundTasks.whenDone(
-                    channel.send(shard, name, sequence(), entries),
-                    (receipt, failure) -> execute(failure == null ? () -> received(receipt) : () -> failed(failure)));
+            return channel.send(shard, name, sequence(), entries);
         } catch (ActiveMQException | RuntimeException e) {
-            failed(e);
+            return CompletableFuture.failedFuture(e);
         }
     }
 

@@ -136,7 +136,7 @@ final class RemoteRouting implements ActiveMQServerMessagePlugin {
                         + " bytes; allowed for an address on another shard: " + messageBytesMax
                         + ". Send it with a credential that has --near for this address");
             }
-            var envelope = Envelope.of(message, context, isExtraCopy(message)).bytes();
+            var envelope = Envelope.of(message, context, isExtraCopy(message));
             var outbox = outboxes.reserve(address);
             outbox.store(envelope, clock.millis(), tx);
             context.addQueue(outbox.queue().getAddress(), outbox.queue());

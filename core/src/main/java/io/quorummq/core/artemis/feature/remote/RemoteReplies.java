@@ -117,8 +117,7 @@ final class RemoteReplies {
             throws Exception {
         EncodedMessage encoded;
         try {
-            requireRoom(address, message);
-            encoded = EncodedMessage.of(message);
+            encoded = message.isLargeMessage() ? readInTurn(address, message) : read(address, message);
         } finally {
             EncodedMessage.discard(message);
         }
@@ -150,6 +149,16 @@ final class RemoteReplies {
                             call, number, address.toString(), routing == null ? -1 : routing.getType(), message));
                 })
                 .handle((done, failure) -> onSent(address, message, failure));
+    }
+
+    /** A reply counts only once it has been read, so all producers could otherwise find room and load their files at once. */
+    private synchronized EncodedMessage readInTurn(SimpleString address, Message message) throws Exception {
+        return read(address, message);
+    }
+
+    private EncodedMessage read(SimpleString address, Message message) throws Exception {
+        requireRoom(address, message);
+        return EncodedMessage.of(message);
     }
 
     private void requireRoom(SimpleString address, Message message) throws ActiveMQException {

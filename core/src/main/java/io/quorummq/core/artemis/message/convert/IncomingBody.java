@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
 import org.apache.activemq.artemis.core.protocol.stomp.VersionedStompFrameHandler;
@@ -56,11 +57,16 @@ public final class IncomingBody {
             return router.route(head);
         }
 
-        var storage = session.getStorageManager();
+        return routeAsLarge(session.getStorageManager(), head, file -> BodyEncoder.encode(file, content), router);
+    }
+
+    /** Writes the body to the file of a new large message, and passes that to the router. */
+    public static RoutingStatus routeAsLarge(StorageManager storage, Message head, Body body, Router router)
+            throws Exception {
         var large = storage.createCoreLargeMessage(storage.generateID(), head);
         try {
             try (var file = new BufferedOutputStream(new FileOutput(large), BodyPieces.PIECE_BYTES)) {
-                BodyEncoder.encode(file, content);
+                body.writeTo(file);
             }
             large.toMessage().putLongProperty(Message.HDR_LARGE_BODY_SIZE, StoredBody.length(large.toMessage()));
             return router.route(large.toMessage());
@@ -107,6 +113,11 @@ public final class IncomingBody {
             throws IOException {
         out.writeByte(DataConstants.NOT_NULL);
         out.writeSized(text -> encoding.convert(in, length, TextEncoding.CORE, text));
+    }
+
+    /** Writes a body in the core encoding. */
+    public interface Body {
+        void writeTo(OutputStream file) throws IOException;
     }
 
     /** Routes a complete message. */

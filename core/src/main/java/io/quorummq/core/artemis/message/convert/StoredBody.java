@@ -86,7 +86,8 @@ public final class StoredBody {
         return open(openStored(message), isCompressed(message));
     }
 
-    private static InputStream openStored(Message message) throws IOException {
+    /** Opens the body of a core message without decompressing it, or the file of any large message. */
+    public static InputStream openStored(Message message) throws IOException {
         return message instanceof LargeServerMessage large
                 ? new FileInput(large)
                 : new ByteBufInputStream(

@@ -79,6 +79,9 @@ public final class IncomingBody {
     private static BodyEncoder.@Nullable Content contentOf(Message head, String protocol) {
         if (OpenWire.PROTOCOL.equals(protocol) && head.removeProperty(OpenWire.RAW_BODY) instanceof byte[] body) {
             var isCompressed = Boolean.TRUE.equals(head.removeProperty(OpenWire.COMPRESSED));
+            if (isCompressed) {
+                head.putBooleanProperty(OpenWire.COMPRESSED, true); // OpenWire consumers get it compressed again.
+            }
             return out -> writeOpenWire(head.toCore().getType(), body, isCompressed, out);
         }
         var body = "STOMP".equals(protocol) ? STOMP_BODY.get() : null;

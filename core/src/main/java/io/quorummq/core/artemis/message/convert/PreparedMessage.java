@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.message.convert;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.quorummq.core.artemis.message.OpenWire;
+import java.io.IOException;
+import java.util.zip.DeflaterOutputStream;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 
@@ -17,11 +19,13 @@ public final class PreparedMessage extends CoreMessage {
     private PreparedMessage(CoreMessage head, BodyPieces body) {
         super(head.encode());
         this.body = body;
-        removeProperty(OpenWire.COMPRESSED);
     }
 
     /** Combines the headers and properties of a message with a converted body. A core consumer gets an ordinary message. */
-    static ICoreMessage of(ICoreMessage head, BodyPieces body, WireFormat format) {
+    static ICoreMessage of(ICoreMessage head, BodyPieces body, WireFormat format) throws IOException {
+        if (format == WireFormat.OPENWIRE && Boolean.TRUE.equals(head.getObjectProperty(OpenWire.COMPRESSED))) {
+            return new PreparedMessage((CoreMessage) head, compressed(head.getType(), body));
+        }
         if (format != WireFormat.CORE) {
             return new PreparedMessage((CoreMessage) head, body);
         }
@@ -30,6 +34,16 @@ public final class PreparedMessage extends CoreMessage {
         whole.moveHeadersAndProperties(head);
         whole.getBodyBuffer().writerIndex(BODY_OFFSET + body.size());
         return whole;
+    }
+
+    /** Restores the producer's compression, without which the frame could exceed the consumer's {@code maxFrameSize}. */
+    private static BodyPieces compressed(byte type, BodyPieces body) throws IOException {
+        var compressed = BodyPieces.of(out -> {
+            try (var deflater = new DeflaterOutputStream(out)) {
+                body.open().transferTo(deflater);
+            }
+        });
+        return type == BYTES_TYPE ? compressed.withPrefix(body.size()) : compressed;
     }
 
     public int bodyBytes() {

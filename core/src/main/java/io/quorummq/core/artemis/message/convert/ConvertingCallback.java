@@ -74,6 +74,7 @@ public final class ConvertingCallback implements SessionCallback {
             setAside.handleUnconvertible(consumer, ref, e);
             return 0;
         }
+        EncodingFailures.clear();
         var size = isOpenWire
                 ? OpenWireDispatcher.dispatch(
                         shown.getMessage(),

@@ -18,9 +18,14 @@ public final class EncodingFailures {
         CURRENT.set(failure);
     }
 
+    /** Discards the failure of a delivery that ended with an exception, which must not be charged to the next message. */
+    static void clear() {
+        CURRENT.set(null);
+    }
+
     static Optional<RuntimeException> take() {
         var failure = CURRENT.get();
-        CURRENT.set(null);
+        clear();
         return Optional.ofNullable(failure);
     }
 }

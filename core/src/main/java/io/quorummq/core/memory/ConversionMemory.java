@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that conversions and decompressions of large bodies reserve before they start. One that needs more than all of
- * it runs alone, apart from converted bodies that wait for slow clients and take up to half of it.
+ * it runs alone, apart from converted bodies that wait for slow clients. These may take half of it, or more as long as the
+ * total stays within twice the limit.
  */
 public final class ConversionMemory {
     private static final ConversionMemory OF_THIS_PROCESS =
@@ -87,7 +88,7 @@ public final class ConversionMemory {
     }
 
     private boolean hasRoom(long bytes, long takenBytes) {
-        var runsAlone = takenBytes == unsentBytes && unsentBytes <= bytesMax / 2;
+        var runsAlone = takenBytes == unsentBytes && unsentBytes <= Math.max(bytesMax / 2, 2 * bytesMax - bytes);
         return runsAlone || bytes <= bytesMax - takenBytes;
     }
 

@@ -12,6 +12,19 @@ final class ConversionMemoryTest {
     private final ConversionMemory memory = new ConversionMemory(100);
 
     @Test
+    void conversionsTakeTurnsBesideSlowClientsUpToTwiceTheMemory() {
+        memory.reserve(100).keepUnsent(120);
+
+        var first = memory.reserve(80);
+        var second = memory.reserve(80);
+        assertThat(List.of(first.isHeld(), second.isHeld(), memory.isBlockedByClients()))
+                .containsExactly(true, false, false);
+
+        first.keepUnsent(1);
+        assertThat(memory.isBlockedByClients()).isTrue();
+    }
+
+    @Test
     void slowClientsBlockOthersOnlyWithMoreThanHalfOfTheMemory() {
         var slow = memory.reserve(90);
         var huge = memory.reserve(500);

@@ -49,7 +49,8 @@ public record DeliveryMemory(
         var unsentBytes = StoredBody.unreadBytes(stored) * 3 / 2;
         try {
             var reported = delivery.getAsInt();
-            unsentBytes = Math.max(unsentBytes, reported);
+            var format = WireFormat.of(consumer);
+            unsentBytes = format == WireFormat.CORE || format == WireFormat.STOMP ? reported : unsentBytes;
             return reported;
         } finally {
             reservation.get().releaseWhenSent(session, unsentBytes);

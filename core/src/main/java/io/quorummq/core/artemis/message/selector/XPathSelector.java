@@ -26,11 +26,12 @@ import org.xml.sax.helpers.DefaultHandler;
 public final class XPathSelector extends JAXPXPathEvaluator {
     private static final int ELEMENT_DEPTH_MAX = 500;
     private static final int ENTITY_CHARACTERS_MAX = 1_000_000;
-    private static final int TEXT_COPIES = 6;
-    private static final int NODE_BYTES = 128;
 
-    /** The size of {@code <a/>} in a core text. */
-    private static final int STORED_NODE_BYTES_MIN = 8;
+    /** The heap for one character while a document is decompressed, parsed and searched. Java stores Latin-1 in half the space. */
+    private static final int LATIN_CHARACTER_BYTES = 8;
+
+    private static final int CHARACTER_BYTES = 12;
+    private static final int NODE_BYTES = 64;
 
     private XPathSelector(String expression) {
         super(LeadingDescents.of(expression).rewritten(), newParser());
@@ -84,18 +85,27 @@ public final class XPathSelector extends JAXPXPathEvaluator {
     /** A small compressed body can hold a document of any size. One that is too large never matches, like a large message. */
     private boolean evaluateCore(ICoreMessage message) {
         var memory = ConversionMemory.ofThisProcess();
-        var stored = StoredBody.unreadBytes(message);
-        var textBytes = TEXT_COPIES * stored;
-        var nodesMax = (memory.bytesMax() * 3 / 2 - textBytes) / NODE_BYTES;
-        var possibleNodes = stored / STORED_NODE_BYTES_MIN;
-        return nodesMax > 0
-                && memory.compute(textBytes + NODE_BYTES * Math.min(possibleNodes, nodesMax), () -> {
+        var characters = StoredBody.unreadBytes(message) / Character.BYTES;
+        var bytesMax = 2 * memory.bytesMax();
+        var worstCase = characters * (CHARACTER_BYTES + NODE_BYTES);
+        return characters * LATIN_CHARACTER_BYTES <= bytesMax
+                && memory.compute(Math.min(worstCase, bytesMax), () -> {
                     var text = message.getStringBody();
-                    return text != null && (possibleNodes <= nodesMax || nodesOf(text) <= nodesMax) && evaluate(text);
+                    return text != null && (worstCase <= bytesMax || heapBytesOf(text) <= bytesMax) && evaluate(text);
                 });
     }
 
-    private static long nodesOf(String document) {
-        return document.chars().filter(c -> c == '<' || c == '=' || c == '&').count();
+    private static long heapBytesOf(String document) {
+        var nodes = 0L;
+        var isLatin = true;
+        for (var i = 1; i < document.length(); i++) {
+            var character = document.charAt(i);
+            // A character reference can stand for any character.
+            isLatin &= character <= 0xff && !document.startsWith("&#", i);
+            if (character == '<' || character == '=' || character == '&') {
+                nodes += document.charAt(i - 1) == '>' ? 1 : 2; // A text or a value is a node too.
+            }
+        }
+        return (long) document.length() * (isLatin ? LATIN_CHARACTER_BYTES : CHARACTER_BYTES) + nodes * NODE_BYTES;
     }
 }

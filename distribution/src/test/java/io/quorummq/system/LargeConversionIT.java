@@ -18,6 +18,7 @@ import jakarta.jms.ObjectMessage;
 import jakarta.jms.Session;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TextMessage;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +36,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.protonj2.buffer.ProtonBufferAllocator;
 import org.apache.qpid.protonj2.client.AdvancedMessage;
 import org.apache.qpid.protonj2.client.ConnectionOptions;
 import org.apache.qpid.protonj2.types.Binary;
@@ -64,7 +67,8 @@ final class LargeConversionIT {
         COMPRESSING_CORE,
         AMQP,
         OPENWIRE,
-        COMPRESSING_OPENWIRE;
+        COMPRESSING_OPENWIRE,
+        SMALL_FRAME_OPENWIRE;
 
         Connection connect() throws JMSException {
             var url = "tcp://127.0.0.1:" + node.port(Port.CORE);
@@ -75,6 +79,7 @@ final class LargeConversionIT {
                 case OPENWIRE -> ClassicClient.at(url);
                 case COMPRESSING_OPENWIRE ->
                     ClassicClient.at(url + "?jms.useCompression=true&wireFormat.tightEncodingEnabled=false");
+                case SMALL_FRAME_OPENWIRE -> ClassicClient.at(url + "?wireFormat.maxFrameSize=100000");
             };
             var connection = factory.createConnection(
                     node.credential().secretId(), node.credential().secretKey());
@@ -112,7 +117,7 @@ final class LargeConversionIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SMALL_FRAME_OPENWIRE")
     void everyBodyTypeArrivesUnchanged(Client producer) throws Exception {
         var text = MIXED.repeat(70_000);
         var plain = "aé中".repeat(120_000);
@@ -215,6 +220,72 @@ final class LargeConversionIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"200000", "600000"})
+    void compressedOpenWireBodyFitsTheFramesOfItsConsumer(int length) throws Exception {
+        var text = "x".repeat(length);
+        for (var body :
+                List.of(text, text.getBytes(UTF_8), List.of(text), Map.of("v", text), new StringBuilder(text))) {
+            send(Client.COMPRESSING_OPENWIRE, body);
+
+            assertReceived(Client.SMALL_FRAME_OPENWIRE, body instanceof StringBuilder ? text : body);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CORE", "OPENWIRE"})
+    void unusualEncodingsHaveNoLowerLimit(Client consumer) throws Exception {
+        var bytes = new byte[BYTES / 2];
+        var value = ByteBuffer.wrap(bytes);
+
+        // All sizes of these maps and lists are wrong.
+        sendEncoded("005377 c10004 a10176 b0", bytes, "a10164" + "c00001".repeat(999) + "40");
+        assertReceived(consumer, Map.of("v", value, "d", "[".repeat(999) + "null" + "]".repeat(999)));
+
+        sendEncoded("005377 d17fffffff00000004 c00002 5401 c10002a1016ba0020161 b0", bytes, "00530741 c10002 45 42");
+        assertReceived(
+                consumer,
+                Map.of(
+                        "[1, {k=\\x01a}]",
+                        value,
+                        "UnknownDescribedType{descriptor=7, described=true}",
+                        "{\"[]\":false}"));
+
+        sendEncoded("005375 b0", bytes, "005377a10178 00537645 00537540 005378c10100");
+        assertReceived(consumer, bytes);
+
+        sendEncoded("005377a10178 005375 b0", bytes, "");
+        assertReceived(consumer, "x");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AMQP,CORE", "CORE,AMQP"})
+    void hugeMapKeyHasNoLowerLimit(Client producer, Client consumer) throws Exception {
+        var map = Map.of("k".repeat(BYTES / 2), 1);
+
+        send(producer, map);
+
+        assertReceived(consumer, map);
+    }
+
+    /** Sends the usual property, and a body that has the bytes and their length between two hexadecimal parts. */
+    private void sendEncoded(String before, byte[] bytes, String after) throws Exception {
+        var encoded = ProtonBufferAllocator.defaultAllocator()
+                .allocate()
+                .writeBytes(HexFormat.of().parseHex("005374c10d02a105636f6c6f72a103726564" + before.replace(" ", "")))
+                .writeInt(bytes.length)
+                .writeBytes(bytes)
+                .writeBytes(HexFormat.of().parseHex(after.replace(" ", "")));
+        sendAmqp((AdvancedMessage<?>) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {AdvancedMessage.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "encode" -> encoded;
+                    case "messageFormat" -> 0;
+                    default -> proxy;
+                }));
+    }
+
     private void sendAmqp(org.apache.qpid.protonj2.client.Message<?> message) throws Exception {
         var login = new ConnectionOptions()
                 .user(node.credential().secretId())
@@ -254,15 +325,25 @@ final class LargeConversionIT {
         }
     }
 
-    @Test
-    void xpathMatchesALargeCompressedDocumentUnlessItHasTooManyNodes() throws Exception {
-        var document = "<a>中" + "x".repeat(7_500_000) + "</a>";
+    @ParameterizedTest
+    @CsvSource({
+        "<a>, x, 16000000, </a>",
+        "<a>, 中, 11000000, </a>",
+        "<a b=\", x, 16000000, \"/>",
+        "<a b=\", 中, 11000000, \"/>",
+        "<a><![CDATA[, x, 16000000, ]]></a>",
+        "<a>, <b/>, 1350000, </a>",
+        "<a>, <b/>x, 790000, </a>"
+    })
+    void xpathMatchesALargeCompressedDocumentUnlessItHasTooManyNodes(String start, String part, int count, String end)
+            throws Exception {
+        var document = start + part.repeat(count) + end;
         send(Client.COMPRESSING_CORE, "<a>" + "<b/>".repeat(1_800_000) + "</a>");
         send(Client.COMPRESSING_CORE, document);
 
         try (var connection = Client.CORE.connect()) {
             var session = connection.createSession();
-            var message = session.createConsumer(session.createQueue(name), "XPATH '/a'")
+            var message = session.createConsumer(session.createQueue(name), "XPATH '/a[not(contains(., 0))]'")
                     .receive(PATIENCE_MILLIS);
 
             assertThat(document.equals(message.getBody(String.class))).isTrue();
@@ -271,7 +352,7 @@ final class LargeConversionIT {
 
     @Test
     void slowConsumerNeitherBlocksOthersNorIsDisconnected() throws Exception {
-        var text = "x".repeat(BYTES / 2);
+        var text = "x".repeat(BYTES);
         try (var slow = stomp()) {
             slow.confirm("SUBSCRIBE id:1 ack:client destination:/queue/" + name);
             send(Client.AMQP, text);
@@ -338,15 +419,20 @@ final class LargeConversionIT {
     }
 
     @Test
-    void consumerThatStopsReadingGivesWayToOthers() throws Exception {
+    void consumersThatStopReadingGiveWayToOthers() throws Exception {
         var text = "x".repeat(BYTES);
-        try (var stalled = stomp()) {
-            stalled.confirm("SUBSCRIBE id:1 ack:client destination:/queue/" + name);
-            send(Client.AMQP, text);
+        try (var first = stomp();
+                var second = stomp();
+                var third = stomp()) {
+            for (var stalled : List.of(first, second, third)) {
+                stalled.confirm("SUBSCRIBE id:1 ack:client destination:/queue/" + name);
+                send(Client.AMQP, text);
+            }
             send(Client.AMQP, text);
 
             assertReceived(Client.CORE, text);
             assertReceived(Client.CORE, text);
+
             assertThat(node.output()).contains("has read nothing of a large message");
         }
     }

@@ -93,8 +93,7 @@ final class OutboxTest {
             session.commit();
 
             shards.awaitError("the request was lost");
-            assertThat(shards.source.engine().server().getPagingManager().getGlobalSize())
-                    .isLessThan(body.length());
+            await().atMost(PATIENCE).until(() -> shards.source.largeBodies().size() == 1);
         } finally {
             shards.network = ForwardingShards.Network.WORKING;
         }

@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.message.convert;
 
 import java.io.DataInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -275,14 +274,15 @@ final class LargeAmqpBody {
         static final Range NONE = new Range(0, 0, EncodingCodes.NULL);
     }
 
-    /** Skips what lies between the parts, because a character can span two of them. Supports only reads. */
-    private final class JoinedParts extends FilterInputStream {
+    /** Skips what lies between the parts, because a character can span two of them. */
+    private final class JoinedParts extends InputStream {
+        private final InputStream in;
         private final Iterator<Range> next = parts.iterator();
         private long end;
         private long left;
 
         JoinedParts(InputStream file) {
-            super(file);
+            this.in = file;
         }
 
         @Override

@@ -123,6 +123,7 @@
                 <include>io/quorummq/core/artemis/engine/JmsContractTest.java</include>
                 <include>io/quorummq/core/artemis/engine/LeaseTest.java</include>
                 <include>io/quorummq/core/artemis/engine/MessageMoveTest.java</include>
+                <include>io/quorummq/core/artemis/engine/OutboxTest.java</include>
                 <include>io/quorummq/core/artemis/engine/AutoCreatedQueueTest.java</include>
                 <include>io/quorummq/core/artemis/engine/PagingBudgetTest.java</include>
                 <include>io/quorummq/core/artemis/engine/RestartTest.java</include>

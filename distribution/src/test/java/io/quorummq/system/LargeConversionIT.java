@@ -433,7 +433,7 @@ final class LargeConversionIT {
             assertReceived(Client.CORE, text);
             assertReceived(Client.CORE, text);
 
-            assertThat(node.output()).contains("has read nothing of a large message");
+            assertThat(node.output()).contains("has not read a large message in time");
         }
     }
 

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.memory;
 
+import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +21,23 @@ public final class ConversionMemory {
     private static final ConversionMemory OF_THIS_PROCESS =
             new ConversionMemory(MemoryBudget.ofThisProcess().bytes(MemoryBudget.Share.CONVERSIONS));
 
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
     private final long bytesMax;
+    private final Duration patience;
     private final Set<Reservation> waiting = new LinkedHashSet<>();
+    private final Set<Reservation> inUse = new LinkedHashSet<>();
     private long reservedBytes;
     private long unsentBytes;
-    private int computations;
+    private long computedBytes;
 
     public ConversionMemory(long bytesMax) {
+        this(bytesMax, PATIENCE);
+    }
+
+    ConversionMemory(long bytesMax, Duration patience) {
         this.bytesMax = bytesMax;
+        this.patience = patience;
     }
 
     /** Returns the memory that all shards share. If it were divided, adding a shard could strand a stored message. */
@@ -47,8 +60,8 @@ public final class ConversionMemory {
     }
 
     /**
-     * Blocks until there is memory, and holds it during the work, which must not wait for other threads. It waits only for other
-     * calls of this method, because a {@link Reservation} may need the calling thread to end. One call can thus exceed the limit.
+     * Blocks until there is memory, and holds it during the work, which must not wait for other threads. The wait for deliveries is
+     * limited, because they may need the calling thread. After it, their unread results are evicted.
      */
     public <T> T compute(long bytes, Supplier<T> work) {
         if (bytes == 0) {
@@ -56,10 +69,14 @@ public final class ConversionMemory {
         }
         beginComputation(bytes);
         try {
+            if (!awaitDeliveries()) {
+                evictions().forEach(Runnable::run);
+                awaitDeliveries();
+            }
             return work.get();
         } finally {
             synchronized (this) {
-                computations--;
+                computedBytes -= bytes;
                 free(bytes);
             }
             grantWaiting();
@@ -72,23 +89,58 @@ public final class ConversionMemory {
     }
 
     private synchronized void beginComputation(long bytes) {
+        await(() -> computedBytes == 0 || hasRoom(bytes, reservedBytes), Long.MAX_VALUE);
+        computedBytes += bytes;
+        reservedBytes += bytes;
+    }
+
+    private boolean awaitDeliveries() {
+        return await(() -> fitsBesideComputations(0), patience.toNanos());
+    }
+
+    /** A computation that is part of this thread's conversion is included in the cost of that. */
+    private boolean fitsBesideComputations(long addedBytes) {
+        return computedBytes <= bytesMax / 2
+                || fitsBeside(
+                        computedBytes,
+                        addedBytes
+                                + inUse.stream()
+                                        .filter(used -> !Thread.currentThread().equals(used.converter))
+                                        .mapToLong(Reservation::bytes)
+                                        .sum());
+    }
+
+    private boolean fitsBeside(long bytes, long deliveryBytes) {
+        return deliveryBytes <= Math.max(bytesMax / 2, 2 * bytesMax - bytes);
+    }
+
+    private synchronized List<Runnable> evictions() {
+        return inUse.stream()
+                .filter(used -> used.isUnsent)
+                .map(used -> used.eviction)
+                .toList();
+    }
+
+    private synchronized boolean await(BooleanSupplier condition, long nanosMax) {
         var isInterrupted = false;
-        while (computations > 0 && !hasRoom(bytes, reservedBytes)) {
+        var start = System.nanoTime();
+        for (var left = nanosMax;
+                left > 0 && !condition.getAsBoolean();
+                left = nanosMax - (System.nanoTime() - start)) {
             try {
-                wait();
+                TimeUnit.NANOSECONDS.timedWait(this, left);
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }
         }
-        computations++;
-        reservedBytes += bytes;
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
+        return condition.getAsBoolean();
     }
 
     private boolean hasRoom(long bytes, long takenBytes) {
-        var runsAlone = takenBytes == unsentBytes && unsentBytes <= Math.max(bytesMax / 2, 2 * bytesMax - bytes);
+        var runsAlone = takenBytes == unsentBytes && fitsBeside(bytes, unsentBytes);
         return runsAlone || bytes <= bytesMax - takenBytes;
     }
 
@@ -119,6 +171,8 @@ public final class ConversionMemory {
         private final CompletableFuture<Void> granted = new CompletableFuture<>();
         private volatile long bytes;
         private volatile boolean isHeld;
+        private @Nullable Thread converter;
+        private Runnable eviction = () -> {};
         private boolean isUnsent;
 
         private Reservation(long bytes) {
@@ -138,11 +192,28 @@ public final class ConversionMemory {
             var unused = granted.thenRunAsync(action, executor);
         }
 
+        /**
+         * Begins the conversion, after any computation beside which it does not fit.
+         *
+         * @param evict makes the client give up the result, if a computation cannot wait for it any longer
+         */
+        public void begin(Runnable evict) {
+            synchronized (ConversionMemory.this) {
+                await(() -> fitsBesideComputations(bytes), Long.MAX_VALUE);
+                if (isHeld) {
+                    converter = Thread.currentThread();
+                    eviction = evict;
+                    inUse.add(this);
+                }
+            }
+        }
+
         /** Ends the conversion, and keeps only the memory of its result until the client has read it. */
         public void keepUnsent(long resultBytes) {
             synchronized (ConversionMemory.this) {
                 if (isHeld && !isUnsent) {
                     isUnsent = true;
+                    converter = null;
                     unsentBytes += resultBytes;
                     free(bytes - resultBytes);
                     bytes = resultBytes;
@@ -156,6 +227,7 @@ public final class ConversionMemory {
         public void close() {
             synchronized (ConversionMemory.this) {
                 waiting.remove(this);
+                inUse.remove(this);
                 if (isHeld) {
                     isHeld = false;
                     unsentBytes -= isUnsent ? bytes : 0;

@@ -4,6 +4,7 @@ package io.quorummq.core.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,37 @@ final class ConversionMemoryTest {
     }
 
     @Test
+    void onlyALargeComputationEvictsUnreadResults() {
+        var impatient = new ConversionMemory(100, Duration.ZERO);
+        var unread = impatient.reserve(200);
+        unread.begin(unread::close);
+        unread.keepUnsent(200);
+
+        assertThat(impatient.compute(50, unread::isHeld)).isTrue();
+        assertThat(impatient.compute(51, unread::isHeld)).isFalse();
+    }
+
+    @Test
+    void largeComputationsAndConversionsWaitForEachOther() throws Exception {
+        var patient = new ConversionMemory(100, Duration.ofDays(1));
+        var conversion = patient.reserve(100);
+        var converter = new Thread(() -> conversion.begin(() -> {}));
+        patient.compute(200, () -> {
+            converter.start();
+            return await().until(converter::getState, Thread.State.TIMED_WAITING::equals);
+        });
+        converter.join();
+
+        var computation = new FutureTask<>(() -> patient.compute(200, conversion::isHeld));
+        var computer = new Thread(computation);
+        computer.start();
+        await().until(computer::getState, Thread.State.TIMED_WAITING::equals);
+        conversion.close();
+
+        assertThat(computation.get()).isFalse();
+    }
+
+    @Test
     void computationWaitsForAnotherButNotForAReservation() throws Exception {
         memory.reserve(100);
         var second = new FutureTask<>(() -> memory.compute(10, () -> "done"));
@@ -76,7 +108,7 @@ final class ConversionMemoryTest {
 
         memory.compute(10, () -> {
             thread.start();
-            return await().until(thread::getState, Thread.State.WAITING::equals);
+            return await().until(thread::getState, Thread.State.TIMED_WAITING::equals);
         });
 
         assertThat(second.get()).isEqualTo("done");

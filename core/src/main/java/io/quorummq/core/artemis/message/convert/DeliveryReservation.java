@@ -118,7 +118,11 @@ final class DeliveryReservation {
     }
 
     boolean use() {
-        return reserved.isHeld() && state.compareAndSet(State.UNUSED, State.SENDING);
+        var isUsed = reserved.isHeld() && state.compareAndSet(State.UNUSED, State.SENDING);
+        if (isUsed) {
+            reserved.begin(this::disconnect);
+        }
+        return isUsed;
     }
 
     void releaseWhenSent(SessionCallback session, long unsentBytes) {
@@ -170,16 +174,22 @@ final class DeliveryReservation {
         // Heartbeats add to the output of a stalled connection, so its size does not show progress.
         var position = System.identityHashCode(output.current()) + output.currentProgress() + bytesInLink();
         if (position == positionBefore && memory.isBlockedByClients()) {
-            LOG.warn(
-                    "Closing the connection from {}: the client has read nothing of a large message for {} s, and other"
-                            + " consumers wait for its memory. Unacknowledged messages will be redelivered.",
-                    ProxyProtocolUtil.getRemoteAddress(channel),
-                    STALL_MAX.toSeconds());
-            // Bypasses the TLS handler, whose orderly close would wait for the client.
-            var unused = channel.pipeline().firstContext().close();
+            disconnect();
         } else {
             stallCheck = channel.eventLoop()
                     .schedule(() -> closeIfStalled(position), STALL_MAX.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private void disconnect() {
+        // Bypasses the TLS handler, whose orderly close would wait for the client.
+        var first = channel.pipeline().firstContext();
+        if (first != null) {
+            LOG.warn(
+                    "Closing the connection from {}: the client has not read a large message in time, and other"
+                            + " consumers wait for its memory. Unacknowledged messages will be redelivered.",
+                    ProxyProtocolUtil.getRemoteAddress(channel));
+            var unused = first.close();
         }
     }
 

@@ -7,8 +7,8 @@ import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.memory.ConversionMemory;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -92,7 +92,7 @@ final class Outbox {
         var storage = server.getStorageManager();
         try {
             requireSpace();
-            var isInline = envelope.message().fileBytes() <= INLINE_BYTES_MAX;
+            var isInline = envelope.message().fileBytes() <= INLINE_BYTES_MAX || hasSizeLimit();
             var message = new CoreMessage(
                     storage.generateID(),
                     (isInline ? envelope.estimatedBytes() : 0)
@@ -107,9 +107,7 @@ final class Outbox {
                 return RoutingStatus.OK;
             };
             if (isInline) {
-                var bytes = new ByteArrayOutputStream(envelope.estimatedBytes());
-                envelope.writeTo(bytes);
-                message.getBodyBuffer().writeBytes(bytes.toByteArray());
+                writeBody(envelope, message);
                 router.route(LargeServerMessageImpl.checkLargeMessage(message, storage));
             } else {
                 IncomingBody.routeAsLarge(storage, message, envelope::writeTo, router);
@@ -125,6 +123,30 @@ final class Outbox {
                 tx.addOperation(release);
             }
         }
+    }
+
+    /** A body in a file would not count toward such a limit. */
+    private boolean hasSizeLimit() {
+        var pages = queue.getPagingStore();
+        return pages != null
+                && (pages.getPageLimitBytes() != null
+                        || pages.getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE);
+    }
+
+    /** Encodes without an intermediate copy. */
+    private static void writeBody(Envelope envelope, CoreMessage message) throws IOException {
+        var body = message.getBodyBuffer();
+        envelope.writeTo(new OutputStream() {
+            @Override
+            public void write(int value) {
+                body.writeByte((byte) value);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                body.writeBytes(bytes, offset, length);
+            }
+        });
     }
 
     /** Rejects the message if the address is full. It cannot block a producer, whose credit is for another address. */

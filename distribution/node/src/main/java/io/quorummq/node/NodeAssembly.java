@@ -23,6 +23,7 @@ import io.quorummq.control.membership.ClusterConfigUpdater;
 import io.quorummq.control.membership.JoinCoordinator;
 import io.quorummq.control.membership.LocalNodeIdentity;
 import io.quorummq.control.metadata.ClusterCredentials;
+import io.quorummq.control.metadata.DataShardLevels;
 import io.quorummq.control.metadata.FeatureLevelMonitor;
 import io.quorummq.control.outbox.OutboxCommandHandler;
 import io.quorummq.control.outbox.PeerShardTransport;
@@ -262,6 +263,7 @@ final class NodeAssembly {
                 reports,
                 verifier,
                 new UnreadableItemWarnings(shards),
+                new DataShardLevels(shards, metadata.level(), metadata.initializer()),
                 ports.acceptors(),
                 ports.router().vanishedNodeCheck(management.leaders()::unreachableNodes),
                 tls,

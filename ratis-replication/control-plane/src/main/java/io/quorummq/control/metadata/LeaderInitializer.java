@@ -111,6 +111,13 @@ public final class LeaderInitializer implements NodeService {
         }
     }
 
+    /** Raises a data shard to the cluster's level. A new leader of any version checks only the level in its own shard. */
+    synchronized void followCluster(LeaderFiles shard, int clusterLevel) throws IOException {
+        if (readRecord(shard).filter(last -> last.level() < clusterLevel).isPresent()) {
+            BackgroundTasks.logFailure(raiseLevel(shard, clusterLevel), "copying the feature level to a shard");
+        }
+    }
+
     /** Updates the leader's record after an applied configuration has replaced a part of its files. */
     public synchronized void refreshFingerprint(LeaderFiles files) throws IOException {
         var outdated = readRecord(files).filter(last -> !last.behaviour().equals(fingerprint.get()));

@@ -164,6 +164,16 @@ final class FeatureLevelMonitorTest {
                 .hasMessageContaining("level " + (NEW + 1));
     }
 
+    @Test
+    void nodeBelowClusterLevelCannotLeadADataShard() throws IOException {
+        var shard = leader("n1");
+
+        duties("n1").followCluster(shard, NEW + 1);
+        duties("n1").followCluster(shard, NEW);
+
+        assertThatThrownBy(() -> duties("n2").prepareDataShard(shard)).hasMessageContaining("level " + (NEW + 1));
+    }
+
     /** Writes the leader record with the feature level of the first release. */
     private void beginWithOldFiles() throws IOException {
         var files = new LeaderFiles(leadership.leadership(), leadership.store());

@@ -18,10 +18,9 @@ import org.jspecify.annotations.Nullable;
  * total stays within twice the limit.
  */
 public final class ConversionMemory {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final ConversionMemory OF_THIS_PROCESS =
             new ConversionMemory(MemoryBudget.ofThisProcess().bytes(MemoryBudget.Share.CONVERSIONS));
-
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final long bytesMax;
     private final Duration patience;

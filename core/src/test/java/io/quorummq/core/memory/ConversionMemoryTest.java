@@ -13,6 +13,11 @@ final class ConversionMemoryTest {
     private final ConversionMemory memory = new ConversionMemory(100);
 
     @Test
+    void memoryOfTheProcessRunsAComputation() {
+        assertThat(ConversionMemory.ofThisProcess().compute(1, () -> "result")).isEqualTo("result");
+    }
+
+    @Test
     void conversionsTakeTurnsBesideSlowClientsUpToTwiceTheMemory() {
         memory.reserve(100).keepUnsent(120);
 

@@ -206,7 +206,7 @@ final class ReplicatedFile implements SequentialFile {
 
     private synchronized void put(ByteBuffer bytes, LogCallback callback) throws IOException {
         var size = bytes.remaining();
-        if (directory.writing() == WritePolicy.ESSENTIAL) {
+        if (directory.writing() != WritePolicy.OPTIONAL) {
             requireOpen().write(position, bytes, callback);
         } else {
             requireOpen().offer(position, bytes, callback);

@@ -38,10 +38,12 @@ final class ReplicatedFileFactory implements SequentialFileFactory {
         /** Skipping the write would leave a hole, so it waits for capacity for as long as this node is the leader. */
         ESSENTIAL,
         /**
-         * The write holds the data of one sender. It can be rejected, and the sender is acknowledged only after a later
-         * journal record.
+         * The write holds the data of one sender. The sender is acknowledged only after a later journal record. It waits
+         * for capacity too, because Artemis only logs the failure of a core client's chunk, and continues with the next.
          */
-        OF_ONE_SENDER
+        OF_ONE_SENDER,
+        /** The write is rejected if the log has no capacity. */
+        OPTIONAL
     }
 
     /**

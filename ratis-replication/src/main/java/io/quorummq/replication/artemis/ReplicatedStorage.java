@@ -85,8 +85,7 @@ public final class ReplicatedStorage implements Storage {
 
     @Override
     public SequentialFileFactory traceFiles(Engine engine) {
-        return new ReplicatedFileFactory(
-                errors, "trace", disk.toFile(), ReplicatedFileFactory.WritePolicy.OF_ONE_SENDER);
+        return new ReplicatedFileFactory(errors, "trace", disk.toFile(), ReplicatedFileFactory.WritePolicy.OPTIONAL);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.memory.ConversionMemory;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -38,6 +39,7 @@ final class Outbox {
     /** The number of messages whose outcome is open. The queue does not count them, but must remain for them. */
     private int reservations;
 
+    private final AtomicLong reservedFileBytes = new AtomicLong();
     private int idleChecks;
     private boolean isClosed;
 
@@ -83,16 +85,19 @@ final class Outbox {
         return !isClosed;
     }
 
-    private synchronized void release() {
+    private synchronized void release(long fileBytes) {
+        reservedFileBytes.addAndGet(-fileBytes);
         reservations--;
     }
 
     /** Stores an envelope in the transaction, or else as a write of this thread's operation. */
     void store(Envelope envelope, long nowMillis, @Nullable Transaction tx) throws Exception {
         var storage = server.getStorageManager();
+        var isInline = envelope.message().fileBytes() <= INLINE_BYTES_MAX;
+        var fileBytes = 0L;
         try {
             requireSpace();
-            var isInline = envelope.message().fileBytes() <= INLINE_BYTES_MAX || hasSizeLimit();
+            fileBytes = isInline ? 0 : reserveFile(envelope.estimatedBytes());
             var message = new CoreMessage(
                     storage.generateID(),
                     (isInline ? envelope.estimatedBytes() : 0)
@@ -116,21 +121,13 @@ final class Outbox {
             throw new ActiveMQIOErrorException(
                     "failed to store a message in the outbox for " + name.address() + ": " + e.getMessage(), e);
         } finally {
-            var release = new ReservationRelease();
+            var release = new ReservationRelease(fileBytes);
             if (tx == null || tx.getState() == Transaction.State.ROLLEDBACK) {
                 storage.afterCompleteOperations(release);
             } else {
                 tx.addOperation(release);
             }
         }
-    }
-
-    /** A body in a file would not count toward such a limit. */
-    private boolean hasSizeLimit() {
-        var pages = queue.getPagingStore();
-        return pages != null
-                && (pages.getPageLimitBytes() != null
-                        || pages.getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE);
     }
 
     /** Encodes without an intermediate copy. */
@@ -154,10 +151,36 @@ final class Outbox {
         if (queue.getPagingStore() instanceof EnginePagingStore pages
                 && (pages.dropsMessages()
                         || (pages.getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE && pages.isFull()))) {
-            throw new ActiveMQAddressFullException("the outbox for " + name.address() + " is full with "
-                    + queue.getMessageCount() + " messages that wait for another shard; its limits are the address"
-                    + " settings of " + InternalQueues.OUTBOX.match());
+            throw full();
         }
+    }
+
+    /** Applies the size limit to a body in a file, which Artemis does not count. Returns the reserved bytes. */
+    private long reserveFile(long bytes) throws ActiveMQAddressFullException {
+        if (reservedFileBytes.getAndAdd(bytes) + queue.getPersistentSize() >= bytesMax()) {
+            reservedFileBytes.addAndGet(-bytes);
+            throw full();
+        }
+        return bytes;
+    }
+
+    private long bytesMax() {
+        var pages = queue.getPagingStore();
+        var inMemory = server.getAddressSettingsRepository()
+                .getMatch(queue.getAddress().toString())
+                .getMaxSizeBytes();
+        if (pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE) {
+            var limit = pages.getPageLimitBytes();
+            return limit == null ? Long.MAX_VALUE : limit + Math.max(0, inMemory);
+        }
+        var limit = inMemory > 0 ? inMemory : server.getPagingManager().getMaxSize();
+        return limit > 0 ? limit : Long.MAX_VALUE;
+    }
+
+    private ActiveMQAddressFullException full() {
+        return new ActiveMQAddressFullException("the outbox for " + name.address() + " is full with "
+                + queue.getMessageCount() + " messages that wait for another shard; its limits are the address"
+                + " settings of " + InternalQueues.OUTBOX.match());
     }
 
     /** Closes the outbox if it has been empty and unused at this many consecutive calls, and returns whether it did. */
@@ -179,24 +202,30 @@ final class Outbox {
     }
 
     private final class ReservationRelease extends TransactionOperationAbstract implements IOCallback {
+        private final long fileBytes;
+
+        ReservationRelease(long fileBytes) {
+            this.fileBytes = fileBytes;
+        }
+
         @Override
         public void afterCommit(Transaction tx) {
-            release();
+            release(fileBytes);
         }
 
         @Override
         public void afterRollback(Transaction tx) {
-            release();
+            release(fileBytes);
         }
 
         @Override
         public void done() {
-            release();
+            release(fileBytes);
         }
 
         @Override
         public void onError(int code, String message) {
-            release();
+            release(fileBytes);
         }
     }
 }

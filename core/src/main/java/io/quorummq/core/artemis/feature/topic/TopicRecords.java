@@ -43,7 +43,6 @@ final class TopicRecords {
     private final KeyValueRecords subscriptions;
 
     TopicRecords(Supplier<StorageManager> storage, UnreadableItems unreadable) {
-
         this.topics = new KeyValueRecords("quorummq.topic", storage, unreadable);
         this.subscriptions = new KeyValueRecords("quorummq.subscription", storage, unreadable);
     }

@@ -49,7 +49,6 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
             GateQueueRegistry queues,
             QueueCreationTimes creationTimes,
             UnreadableItems unreadable) {
-
         this.records = new KeyValueRecords("quorummq.queue", server::getStorageManager, unreadable);
         this.lookup = new QueueLookup(server, queues);
         this.queues = queues;

@@ -24,6 +24,7 @@
     <module>distribution/src/test/clients/cmq-sdk</module>
     <module>distribution/src/test/clients/javax-jms</module>
     <module>distribution/src/test/clients/openapi</module>
+    <module>distribution/src/test/clients/published</module>
     <module>distribution/src/test/clients/spring-boot</module>
     <module>distribution/node</module>
     <module>distribution/tools</module>
@@ -435,6 +436,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
@@ -805,6 +811,30 @@
           </resource>
         </resources>
         <plugins>
+          <plugin>
+            <!-- Must be first. Otherwise Maven reorders the plugins, and builds the Debian package before the assembly. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>embedded-libraries</id>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <phase>post-integration-test</phase>
+                <configuration>
+                  <skip>${release.skipLicenses}</skip>
+                  <executable>${java.home}/bin/java</executable>
+                  <arguments>
+                    <argument>-classpath</argument>
+                    <classpath/>
+                    <argument>${maven.multiModuleProjectDirectory}/distribution/src/release/EmbeddedLibraries.java</argument>
+                    <argument>${project.build.directory}/bom.json</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-resources-plugin</artifactId>

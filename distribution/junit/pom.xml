@@ -16,17 +16,6 @@
   </properties>
   <dependencies>
     <dependency>
-      <groupId>io.quorummq</groupId>
-      <artifactId>test-support</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Optional, so that applications do not inherit it. Its jars are packaged inside this module's jar. -->
-      <groupId>io.quorummq</groupId>
-      <artifactId>distribution</artifactId>
-      <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <!-- Part of the API. The broker's class loader shares it with the application. -->
       <groupId>jakarta.jms</groupId>
       <artifactId>jakarta.jms-api</artifactId>
@@ -66,6 +55,15 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <configuration>
+          <pomElements>
+            <profiles>remove</profiles>
+          </pomElements>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -121,7 +119,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.2</version>
         <executions>
           <execution>
             <!-- cmq() returns a CmqClient, so the application's class loader needs that class and its libraries. -->
@@ -213,6 +210,28 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Active in every build. These modules are not published, so the published POM must not name them. -->
+      <id>unpublished-modules</id>
+      <activation>
+        <file>
+          <exists>src/main/java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorummq</groupId>
+          <artifactId>test-support</artifactId>
+        </dependency>
+        <dependency>
+          <!-- Optional, so that applications do not inherit it. Its jars are packaged inside this module's jar. -->
+          <groupId>io.quorummq</groupId>
+          <artifactId>distribution</artifactId>
+          <version>${project.version}</version>
+          <optional>true</optional>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>release</id>
       <build>

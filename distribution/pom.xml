@@ -54,6 +54,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- Micrometer needs it. As a dependency of load-tools, it would be put into lib/tools. -->
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -189,6 +194,19 @@
     <dependency>
       <groupId>io.quorummq.clients</groupId>
       <artifactId>openapi</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.quorummq.clients</groupId>
+      <artifactId>published</artifactId>
       <version>1</version>
       <type>pom</type>
       <scope>test</scope>
@@ -545,7 +563,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/quorummq</src>
-                  <includes>etc/*,lib/*.jar,lib/tools/*.jar</includes>
+                  <includes>etc/*,lib/**/*.jar</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/lib/quorummq</prefix>

@@ -108,10 +108,11 @@ final class LauncherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"run --home node", "run --home=node", "check --strict node", "config diff --home node"})
-    void jarsOfTheInstanceFollowOurs(String command) throws Exception {
+    void jarsOfTheInstanceFollowOursAndPrecedeThoseForPlugins(String command) throws Exception {
         write("node/lib/plugin.jar", "");
+        var replaceable = write("my app/lib/plugins/jackson-databind-2.jar", "");
 
-        assertThat(launch(command.split(" ", -1))).contains("picocli-1.jar:node/lib/plugin.jar");
+        assertThat(launch(command.split(" ", -1))).contains("picocli-1.jar:node/lib/plugin.jar:" + replaceable);
     }
 
     @ParameterizedTest

@@ -15,10 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PluginIT {
     private static final Path MANUAL = Path.of("..", "docs", "reference", "plugins.md");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
-    private static final Pattern CLASS_NAME = Pattern.compile("public final class (\\w+)");
 
     @TempDir
     Path directory;
@@ -114,27 +110,6 @@ class PluginIT {
     }
 
     private void addJar(Path home) throws IOException {
-        var classes = Files.createDirectory(directory.resolve("classes"));
-        var command = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
-        for (var source : blocks("java")) {
-            var name = CLASS_NAME
-                    .matcher(source)
-                    .results()
-                    .findFirst()
-                    .orElseThrow()
-                    .group(1);
-            command.add(
-                    Files.writeString(directory.resolve(name + ".java"), source).toString());
-        }
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, command.toArray(String[]::new)))
-                .isZero();
-        var jar = Files.createDirectories(home.resolve("lib")).resolve("example.jar");
-        try (var out = new JarOutputStream(Files.newOutputStream(jar));
-                var files = Files.walk(classes)) {
-            for (var file : files.filter(Files::isRegularFile).toList()) {
-                out.putNextEntry(new JarEntry(classes.relativize(file).toString()));
-                out.write(Files.readAllBytes(file));
-            }
-        }
+        PluginJar.write(home.resolve("lib/example/example.jar"), blocks("java"), directory);
     }
 }

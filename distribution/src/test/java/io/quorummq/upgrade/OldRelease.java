@@ -69,7 +69,7 @@ public final class OldRelease {
     private static Path shippedLibrary(ReleaseFixtures release, String name) {
         var current = currentInstallation().directory();
         var pinned = "released-libraries-" + release;
-        return Stream.of(current.resolveSibling(pinned), current.resolve("lib"))
+        return Stream.of(current.resolveSibling(pinned), current.resolve("lib"), current.resolve("lib/plugins"))
                 .map(directory -> directory.resolve(name))
                 .filter(Files::exists)
                 .findFirst()
@@ -105,7 +105,7 @@ public final class OldRelease {
         return release.file("installation");
     }
 
-    private static boolean isOurs(Path jar) throws IOException {
+    static boolean isOurs(Path jar) throws IOException {
         try (var file = new JarFile(jar.toFile())) {
             return file.stream().anyMatch(entry -> entry.getName().startsWith(OWN_CLASSES));
         }

@@ -110,13 +110,11 @@ public final class LoadedPlugin {
 
     /** Runs code with the plugin's class loader as the thread's, in which its libraries look for their services. */
     void run(Code code) throws Exception {
-        var thread = Thread.currentThread();
-        var previous = thread.getContextClassLoader();
-        thread.setContextClassLoader(type.getClassLoader());
+        var previous = ExtensionProxy.swapContextLoader(type.getClassLoader());
         try {
             code.run();
         } finally {
-            thread.setContextClassLoader(previous);
+            ExtensionProxy.swapContextLoader(previous);
         }
     }
 

@@ -5,14 +5,23 @@ import io.quorummq.plugin.BrokerPlugin;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Loads the jars of one folder. They see the JDK, the plugin API and SLF4J, but none of the broker's other libraries. */
+/** Loads the jars of one folder. They see the JDK, the plugin API and SLF4J, and an Artemis extension also sees Artemis' API. */
 final class PluginClassLoader extends URLClassLoader {
     private static final List<String> SHARED_PACKAGES =
             List.of(BrokerPlugin.class.getPackageName() + ".", "org.slf4j.");
+
+    /** Artemis, and the libraries whose objects it exchanges with extensions. An addition could break an existing plugin. */
+    private static final List<String> ARTEMIS_PACKAGES = List.of(
+            "org.apache.activemq.",
+            "org.apache.qpid.proton.",
+            "io.netty.",
+            "io.micrometer.",
+            "com.nimbusds.",
+            "jakarta.jms.",
+            "javax.jms.");
 
     static {
         registerAsParallelCapable();
@@ -20,25 +29,22 @@ final class PluginClassLoader extends URLClassLoader {
 
     private final Path folder;
     private final List<Path> jars;
+    private final boolean seesArtemis;
 
-    private PluginClassLoader(Path folder, List<Path> jars, URL[] urls) {
+    private PluginClassLoader(Path folder, List<Path> jars, URL[] urls, boolean seesArtemis) {
         super("lib/" + folder.getFileName(), urls, getPlatformClassLoader());
         this.folder = folder;
         this.jars = jars;
+        this.seesArtemis = seesArtemis;
     }
 
-    static PluginClassLoader of(Path folder) throws IOException {
-        List<Path> jars;
-        try (var files = Files.list(folder)) {
-            jars = files.filter(file -> file.toString().endsWith(".jar"))
-                    .sorted()
-                    .toList();
-        }
+    static PluginClassLoader of(Path folder, boolean seesArtemis) throws IOException {
+        var jars = PluginFolders.jarsIn(folder);
         var urls = new URL[jars.size()];
         for (var i = 0; i < urls.length; i++) {
             urls[i] = jars.get(i).toUri().toURL();
         }
-        return new PluginClassLoader(folder, jars, urls);
+        return new PluginClassLoader(folder, jars, urls, seesArtemis);
     }
 
     Path folder() {
@@ -50,13 +56,24 @@ final class PluginClassLoader extends URLClassLoader {
     }
 
     boolean contains(String className) {
-        return findResource(className.replace('.', '/') + ".class") != null;
+        return findResource(fileOf(className)) != null;
     }
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        return SHARED_PACKAGES.stream().anyMatch(name::startsWith)
-                ? Class.forName(name, false, PluginClassLoader.class.getClassLoader())
-                : super.loadClass(name, resolve);
+        if (SHARED_PACKAGES.stream().anyMatch(name::startsWith) || (seesArtemis && isOfArtemis(name))) {
+            return Class.forName(name, false, PluginClassLoader.class.getClassLoader());
+        }
+        return super.loadClass(name, resolve);
+    }
+
+    /** A folder can add the modules of these libraries that the broker lacks. */
+    private static boolean isOfArtemis(String name) {
+        return ARTEMIS_PACKAGES.stream().anyMatch(name::startsWith)
+                && PluginClassLoader.class.getClassLoader().getResource(fileOf(name)) != null;
+    }
+
+    private static String fileOf(String className) {
+        return className.replace('.', '/') + ".class";
     }
 }

@@ -8,56 +8,69 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the class of a plugin in a folder of the instance's {@code lib/}, or else on the broker's class path. */
+/**
+ * Finds a configured class in a folder of the instance's {@code lib/}, among the bundled plugins, or on the broker's
+ * class path. See docs/decisions/0058-plugin-libraries.md.
+ */
 public final class PluginFolders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginFolders.class);
 
     private final Path lib;
-    private final List<PluginClassLoader> loaders = new ArrayList<>();
-    private boolean isListed;
+    private final Map<Kind, List<PluginClassLoader>> loaders = new EnumMap<>(Kind.class);
 
     /** Reads nothing until a class is looked up. */
     public PluginFolders(Path home) {
         this.lib = home.resolve("lib");
     }
 
-    /** Returns whether QuorumMQ loads a configured class. If not, Artemis loads it or reports why it cannot. */
+    /** Returns whether a configured class uses QuorumMQ's plugin API. If not, it is treated as an Artemis plugin. */
     public boolean isOwnPlugin(String className) {
-        return onClassPath(className)
-                .map(BrokerPlugin.class::isAssignableFrom)
-                .orElseGet(() -> folderOf(className).isPresent());
+        try {
+            return BrokerPlugin.class.isAssignableFrom(loadExtension(className));
+        } catch (ClassNotFoundException | LinkageError reportedWhenItIsCreated) {
+            return folderOf(className, Kind.PLUGIN).isPresent();
+        }
     }
 
     Class<?> load(PluginDeclaration plugin) throws ClassNotFoundException {
         var name = plugin.className();
-        var folder = plugin.isArtemis() ? Optional.<PluginClassLoader>empty() : folderOf(name);
-        return folder.isPresent()
-                ? Class.forName(name, false, folder.get())
-                : onClassPath(name).orElseThrow(() -> new ClassNotFoundException(name));
+        if (plugin.isArtemis()) {
+            return loadExtension(name);
+        }
+        var folder = folderOf(name, Kind.PLUGIN).or(() -> folderOf(name, Kind.BUNDLED));
+        return folder.isPresent() ? Class.forName(name, false, folder.get()) : onClassPath(name);
+    }
+
+    /** Loads an Artemis plugin, transformer, interceptor or login module. As in Artemis, the class path comes first. */
+    public Class<?> loadExtension(String name) throws ClassNotFoundException {
+        try {
+            return onClassPath(name);
+        } catch (ClassNotFoundException e) {
+            return Class.forName(name, false, folderOf(name, Kind.EXTENSION).orElseThrow(() -> e));
+        }
     }
 
     /** The command {@code create --from} supplies the jars of the new instance in the thread's class loader. */
-    private static Optional<Class<?>> onClassPath(String name) {
-        for (var loader : Arrays.asList(
-                PluginFolders.class.getClassLoader(), Thread.currentThread().getContextClassLoader())) {
-            try {
-                return Optional.of(Class.forName(name, false, loader));
-            } catch (ClassNotFoundException | LinkageError e) {
-                LOG.debug("Class {} cannot be loaded by {}", name, loader, e);
-            }
+    private static Class<?> onClassPath(String name) throws ClassNotFoundException {
+        try {
+            return Class.forName(name, false, PluginFolders.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            return Class.forName(name, false, Thread.currentThread().getContextClassLoader());
         }
-        return Optional.empty();
     }
 
-    private Optional<PluginClassLoader> folderOf(String className) {
-        var found =
-                loaders().stream().filter(loader -> loader.contains(className)).toList();
+    private synchronized Optional<PluginClassLoader> folderOf(String className, Kind kind) {
+        var found = loaders.computeIfAbsent(kind, this::open).stream()
+                .filter(loader -> loader.contains(className))
+                .toList();
         if (found.size() > 1) {
             throw new ConfigurationException("class " + className + " is in both "
                     + found.get(0).folder() + " and " + found.get(1).folder() + "; remove one of them");
@@ -65,28 +78,51 @@ public final class PluginFolders implements AutoCloseable {
         return found.stream().findFirst();
     }
 
-    private List<PluginClassLoader> loaders() {
-        if (!isListed && Files.isDirectory(lib)) {
-            isListed = true;
-            try (var entries = Files.list(lib)) {
-                for (var folder : entries.filter(Files::isDirectory).sorted().toList()) {
-                    loaders.add(PluginClassLoader.of(folder));
-                }
-            } catch (IOException e) {
-                throw new ConfigurationException("cannot read the plugins in " + lib + ": " + FileFailure.text(e), e);
+    private List<PluginClassLoader> open(Kind kind) {
+        var opened = new ArrayList<PluginClassLoader>();
+        try {
+            for (var folder : kind == Kind.BUNDLED ? List.of(bundled()) : list(lib, Files::isDirectory)) {
+                opened.add(PluginClassLoader.of(folder, kind == Kind.EXTENSION));
             }
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot read the plugins in " + lib + ": " + FileFailure.text(e), e);
         }
-        return loaders;
+        return opened;
+    }
+
+    /** Returns the installation's {@code lib/plugins}. An embedded broker has none, and finds those jars on its class path. */
+    static Path bundled() throws IOException {
+        return PluginOrigin.sourceOf(PluginFolders.class).resolveSibling("plugins");
+    }
+
+    static List<Path> jarsIn(Path directory) throws IOException {
+        return list(directory, file -> file.toString().endsWith(".jar"));
+    }
+
+    private static List<Path> list(Path directory, Predicate<Path> filter) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (var entries = Files.list(directory)) {
+            return entries.filter(filter).sorted().toList();
+        }
     }
 
     @Override
-    public void close() {
-        for (var loader : loaders) {
+    public synchronized void close() {
+        for (var loader : loaders.values().stream().flatMap(List::stream).toList()) {
             try {
                 loader.close();
             } catch (IOException e) {
                 LOG.warn("Failed to close the jars in {}", loader.folder(), e);
             }
         }
+    }
+
+    /** A folder has separate loaders for the two APIs, because a plugin of ours may bring its own Netty or Artemis client. */
+    private enum Kind {
+        PLUGIN,
+        EXTENSION,
+        BUNDLED
     }
 }

@@ -44,7 +44,7 @@ public final class Plugins implements AutoCloseable {
                 all.add(plugin);
             } catch (Exception | LinkageError | AssertionError | ServiceConfigurationError e) {
                 folders.close();
-                throw new ConfigurationException("broker-plugin " + declaration.className() + ": " + reasonOf(e), e);
+                throw errorOf(declaration, e);
             }
         }
     }
@@ -57,13 +57,19 @@ public final class Plugins implements AutoCloseable {
         }
     }
 
+    /** Explains why a plugin could not be created or configured. */
+    public static ConfigurationException errorOf(PluginDeclaration plugin, Throwable failure) {
+        return new ConfigurationException("broker-plugin " + plugin.className() + ": " + reasonOf(failure), failure);
+    }
+
     private static String reasonOf(Throwable failure) {
         var text = Objects.toString(failure.getMessage(), "");
         if (CauseChain.root(failure) instanceof ClassNotFoundException missing) {
-            var name = String.valueOf(missing.getMessage());
-            return name.startsWith("org.apache.activemq.artemis.")
-                    ? "the jar of an Artemis plugin belongs in lib/ itself, not in a folder"
-                    : "class " + name + " was not found; put its jar beside that of the plugin";
+            return "class " + missing.getMessage() + " was not found; put its jar beside that of the plugin";
+        }
+        if (CauseChain.root(failure) instanceof IncompatibleClassChangeError conflict) {
+            return "it needs another version of a library (" + LineSanitizer.of(conflict.toString(), REASON_LENGTH_MAX)
+                    + "); " + LibraryConflicts.REMEDY;
         }
         if (failure instanceof NoSuchMethodException
                 || failure instanceof IllegalAccessException

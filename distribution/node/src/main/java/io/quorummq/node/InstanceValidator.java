@@ -11,7 +11,6 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.artemis.configuration.ConfigurationCheck;
-import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.memory.MemoryBudget;
@@ -131,11 +130,9 @@ public final class InstanceValidator {
             return;
         }
         var domains = UserImport.of(home).domainsOf(configuration);
-        // The command 'create --from' supplies the jars of the new instance in this class loader.
-        var loader = Thread.currentThread().getContextClassLoader();
         for (var module : domains.modules()) {
             if (domains.whySkipped(module).isEmpty()) {
-                collectErrors(() -> JaasDomains.classOf(module, loader));
+                collectErrors(() -> domains.classOf(module));
             }
         }
     }

@@ -8,10 +8,13 @@ import io.quorummq.core.artemis.message.decode.AmqpDecoderInstaller;
 import io.quorummq.core.artemis.message.unreadable.MessageRecords;
 import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.storage.DiskLimit;
+import io.quorummq.core.plugin.ExtensionProxy;
+import io.quorummq.core.plugin.LibraryConflicts;
 import io.quorummq.core.plugin.PluginDeclaration;
 import io.quorummq.core.plugin.PluginFolders;
 import io.quorummq.core.plugin.Plugins;
 import io.quorummq.core.thread.CauseChain;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -31,6 +35,7 @@ import org.apache.activemq.artemis.core.config.impl.FileConfiguration;
 import org.apache.activemq.artemis.core.config.impl.LegacyJMSConfiguration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerPlugin;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
@@ -57,6 +62,7 @@ public final class BrokerConfiguration {
     private final List<String> ignoredProtocols;
     private final List<ConfigFinding> propertyFindings;
     private List<PluginDeclaration> userPlugins = List.of();
+    private PluginFolders extensions;
     private long revision;
     private List<String> replacedDiverts = List.of();
 
@@ -78,6 +84,7 @@ public final class BrokerConfiguration {
         this.xml = xml;
         this.properties = properties;
         this.home = home;
+        this.extensions = new PluginFolders(home);
         this.shard = shard;
         this.artemis = artemis;
         this.ours = List.copyOf(ours);
@@ -181,6 +188,7 @@ public final class BrokerConfiguration {
                 source,
                 properties,
                 home,
+                extensions,
                 name -> userPlugins.stream()
                         .anyMatch(plugin ->
                                 !plugin.isArtemis() && plugin.className().equals(name)));
@@ -197,6 +205,7 @@ public final class BrokerConfiguration {
                 copy.ignoredProtocols,
                 copy.propertyFindings);
         ofShard.userPlugins = userPlugins;
+        ofShard.extensions = extensions;
         return ofShard;
     }
 
@@ -212,6 +221,11 @@ public final class BrokerConfiguration {
 
     Path home() {
         return home;
+    }
+
+    /** Returns the source of Artemis extensions. All copies share it, so a failover finds the classes loaded. */
+    public PluginFolders extensions() {
+        return extensions;
     }
 
     /** Returns whether a plugin supplies the permissions. Applied settings do not replace those. */
@@ -230,14 +244,18 @@ public final class BrokerConfiguration {
      */
     static BrokerConfiguration of(BrokerXml xml, BrokerProperties properties, Path home) {
         try (var folders = new PluginFolders(home)) {
-            return of(xml, properties, home, folders::isOwnPlugin);
+            return of(xml, properties, home, new PluginFolders(home), folders::isOwnPlugin);
         }
     }
 
     private static BrokerConfiguration of(
-            BrokerXml xml, BrokerProperties properties, Path home, Predicate<String> isOwnPlugin) {
+            BrokerXml xml,
+            BrokerProperties properties,
+            Path home,
+            PluginFolders extensions,
+            Predicate<String> isOwnPlugin) {
         var artemis = new FileConfiguration();
-        var declared = parse(xml, artemis, isOwnPlugin);
+        var declared = parse(xml, artemis, extensions, isOwnPlugin);
         var propertyFindings = properties.applyTo(artemis);
         var ours = new ArrayList<PluginSettings>();
         for (var plugin : List.copyOf(artemis.getBrokerPlugins())) {
@@ -255,6 +273,7 @@ public final class BrokerConfiguration {
         }
         var configuration =
                 new BrokerConfiguration(xml, properties, home, 0, artemis, ours, ignoredProtocols, propertyFindings);
+        configuration.extensions = extensions;
         configuration.userPlugins = declared.stream()
                 .filter(plugin ->
                         ours.stream().noneMatch(own -> own.getClass().getName().equals(plugin.className())))
@@ -267,9 +286,9 @@ public final class BrokerConfiguration {
      * so even reading them is not thread-safe.
      */
     private static synchronized List<PluginDeclaration> parse(
-            BrokerXml xml, FileConfiguration artemis, Predicate<String> isOwnPlugin) {
+            BrokerXml xml, FileConfiguration artemis, PluginFolders extensions, Predicate<String> isOwnPlugin) {
         var plugins = PluginElements.read(xml, isOwnPlugin);
-        var core = PluginElements.forArtemis(xml, plugins);
+        var core = PluginElements.forArtemis(xml);
         var hasDiskShare = core.getElementsByTagName("max-disk-usage").getLength() > 0;
         ArtemisDefaults.applyBeforeParsing(artemis, hasDiskShare);
         try {
@@ -279,17 +298,32 @@ public final class BrokerConfiguration {
                 new LegacyJMSConfiguration(artemis).parse(xml.jms().get(), url);
             }
         } catch (Exception e) {
-            var names = plugins.stream().map(PluginDeclaration::className).toList();
-            throw new ConfigurationException(failedPluginPrefix(e, names) + firstLine(e), e);
+            throw new ConfigurationException(firstLine(e), e);
         }
+        plugins.stream()
+                .filter(PluginDeclaration::isArtemis)
+                .forEach(plugin -> artemis.registerBrokerPlugin(create(plugin, extensions)));
         return plugins;
     }
 
-    /** Returns an error prefix that names the plugin that threw the exception, or an empty string if no plugin did. */
-    private static String failedPluginPrefix(Throwable failure, List<String> plugins) {
+    private static ActiveMQServerPlugin create(PluginDeclaration declaration, PluginFolders extensions) {
+        try {
+            var plugin = ExtensionProxy.create(
+                    extensions.loadExtension(declaration.className()), ActiveMQServerPlugin.class);
+            plugin.init(new HashMap<>(declaration.settings()));
+            return plugin;
+        } catch (LinkageError | ServiceConfigurationError | InvocationTargetException e) {
+            throw Plugins.errorOf(declaration, e);
+        } catch (Exception e) {
+            throw new ConfigurationException(failedPluginPrefix(e, declaration.className()) + firstLine(e), e);
+        }
+    }
+
+    /** Returns an error prefix that names the plugin if it threw the exception, or else an empty string. */
+    private static String failedPluginPrefix(Throwable failure, String plugin) {
         for (var cause : CauseChain.of(failure)) {
             for (var frame : cause.getStackTrace()) {
-                if (plugins.contains(frame.getClassName())) {
+                if (plugin.equals(frame.getClassName())) {
                     return "broker-plugin " + frame.getClassName() + ": ";
                 }
             }
@@ -354,6 +388,9 @@ public final class BrokerConfiguration {
         return Stream.of(
                         propertyFindings,
                         repeatedPlugins(),
+                        LibraryConflicts.in(home).stream()
+                                .map(ConfigFinding::warning)
+                                .toList(),
                         SystemPropertyOverrides.findings(artemis),
                         SecurityReview.of(artemis, xml, properties))
                 .flatMap(List::stream)

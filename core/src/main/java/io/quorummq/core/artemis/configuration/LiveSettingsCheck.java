@@ -64,7 +64,7 @@ public final class LiveSettingsCheck {
                 .map(placeholder -> "placeholder " + placeholder + " has no value");
         var classes = transformerClasses(BrokerDocument.parse(applied.xml()).core()).stream()
                 .map(className -> placeholders.fill(className.text()))
-                .filter(name -> !name.isEmpty() && loadClass(name).isEmpty())
+                .filter(name -> !name.isEmpty() && loadClass(running, name).isEmpty())
                 .map(name -> "class " + name + " was not found");
         var missing = Stream.concat(values, classes).distinct().toList();
         if (!missing.isEmpty()) {
@@ -205,16 +205,16 @@ public final class LiveSettingsCheck {
                 .toList();
     }
 
-    private static Optional<Class<?>> loadClass(String name) {
+    private static Optional<Class<?>> loadClass(BrokerConfiguration running, String name) {
         try {
-            return Optional.of(Class.forName(name, false, Transformer.class.getClassLoader()));
+            return Optional.of(running.extensions().loadExtension(name));
         } catch (ClassNotFoundException | LinkageError e) {
             return Optional.empty();
         }
     }
 
     private void checkTransformer(XmlElement className) {
-        var type = loadClass(className.text());
+        var type = loadClass(running, className.text());
         if (type.isPresent()) {
             require(
                     Transformer.class.isAssignableFrom(type.get()),

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.w3c.dom.Element;
 
-/** Reads the {@code <broker-plugin>} elements, and hides those of QuorumMQ's own API from Artemis. */
+/** Reads the {@code <broker-plugin>} elements, and hides them from Artemis, which would look for their classes only on the class path. */
 final class PluginElements {
     private static final String ELEMENT = "broker-plugin";
     private static final String CLASS = "class-name";
@@ -29,18 +29,10 @@ final class PluginElements {
                 .toList();
     }
 
-    /** Returns the {@code <core>} element, or a copy of it that has only the Artemis plugins. */
-    static Element forArtemis(BrokerXml xml, List<PluginDeclaration> plugins) {
-        if (plugins.stream().allMatch(PluginDeclaration::isArtemis)) {
-            return xml.core();
-        }
+    /** Returns a copy of the {@code <core>} element without the plugins. */
+    static Element forArtemis(BrokerXml xml) {
         var core = (Element) xml.core().cloneNode(true);
-        var elements = named(core, ELEMENT);
-        for (var i = 0; i < elements.size(); i++) {
-            if (!plugins.get(i).isArtemis()) {
-                elements.get(i).getParentNode().removeChild(elements.get(i));
-            }
-        }
+        named(core, ELEMENT).forEach(element -> element.getParentNode().removeChild(element));
         return core;
     }
 

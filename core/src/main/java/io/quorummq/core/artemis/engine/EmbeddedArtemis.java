@@ -148,8 +148,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.security = new CredentialSecurityManager(credentials, authorization, clock, random);
         configuration.artemis().getIncomingInterceptorClassNames().add(CoreSelectorInterceptor.class.getName());
         var sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
-        this.server = new EngineServer(
-                configuration.artemis(), security, storage, context, sendLimits, settings.unpagedIdleMessages());
+        this.server =
+                new EngineServer(configuration, security, storage, context, sendLimits, settings.unpagedIdleMessages());
         this.sendPolicy = server.sendPolicy();
         context.parts(parts());
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
@@ -63,7 +64,6 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.BridgeConfiguration;
-import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
@@ -123,7 +123,7 @@ final class EngineServer extends TenantSessionServer {
     private volatile MessageHookDispatcher hooks = new MessageHookDispatcher(List.of());
 
     EngineServer(
-            Configuration configuration,
+            BrokerConfiguration configuration,
             CredentialSecurityManager security,
             Storage storage,
             EngineContext context,
@@ -132,7 +132,10 @@ final class EngineServer extends TenantSessionServer {
         super(configuration, security, context, sendLimits);
         this.openWireClients = new OpenWireCallerTracker(this, security);
         this.owners = new XaOwnerRegistry(
-                security, configuration.getManagementAddress(), this::getStorageManager, context.unreadableItems());
+                security,
+                configuration.artemis().getManagementAddress(),
+                this::getStorageManager,
+                context.unreadableItems());
         this.storage = storage;
         this.returning = new SuspendedConsumers(
                 this,
@@ -148,7 +151,8 @@ final class EngineServer extends TenantSessionServer {
         this.paging = new PagingMemory(context.budget(), unpagedIdleMessages, this::getScheduledPool);
         this.lookup = new QueueLookup(this, context.queues());
         this.unreadable = new UnconvertibleMessagePlugin(this, context.clock());
-        setHAPolicy(new EngineActivationPolicy(context, repeatedSends, DeferralRules.allowDeferral(configuration)));
+        setHAPolicy(new EngineActivationPolicy(
+                context, repeatedSends, DeferralRules.allowDeferral(configuration.artemis())));
         setRebuildCounters(false); // PageRecount does this.
         super.registerRecordsLoader(record -> {
             var reader = recordReaders.get(record.getUserRecordType());

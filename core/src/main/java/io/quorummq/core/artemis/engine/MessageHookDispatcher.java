@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.PluginSettings;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
+import io.quorummq.core.plugin.ExtensionProxy;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -121,7 +122,7 @@ final class MessageHookDispatcher {
 
     private static boolean overridesAny(ActiveMQServerMessagePlugin plugin, Set<String> names) {
         try {
-            return Arrays.stream(plugin.getClass().getMethods())
+            return Arrays.stream(ExtensionProxy.classOf(plugin).getMethods())
                     .anyMatch(method -> names.contains(method.getName())
                             && method.getDeclaringClass() != ActiveMQServerMessagePlugin.class);
         } catch (LinkageError namesAMissingClass) {

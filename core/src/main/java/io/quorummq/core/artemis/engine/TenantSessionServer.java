@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
@@ -17,7 +18,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.management.impl.ManagementRemotingConnection;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
@@ -46,11 +46,11 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
     private final ThreadLocal<@Nullable String> newcomer = new ThreadLocal<>();
 
     TenantSessionServer(
-            Configuration configuration,
+            BrokerConfiguration configuration,
             CredentialSecurityManager security,
             EngineContext context,
             SendLimits sendLimits) {
-        super(configuration, null, security);
+        super(configuration.artemis(), null, security, null, new ExtensionRegistry(configuration.extensions()));
         this.security = security;
         this.sendPolicy = new SendPolicy(this, context, sendLimits);
         this.admission = new ClientAdmission(this, context, security, sendPolicy, this::requestIds);

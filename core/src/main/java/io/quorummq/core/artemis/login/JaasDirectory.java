@@ -90,15 +90,15 @@ public final class JaasDirectory implements Directory {
                 .filter(module -> domains.whySkipped(module).isEmpty())
                 .toList();
         active.forEach(this::factoryOf);
-        needsPasswords = active.stream().anyMatch(JaasDirectory::readsPassword);
+        needsPasswords = active.stream().anyMatch(this::readsPassword);
     }
 
     private ModuleFactory factoryOf(LoginModuleEntry module) {
-        return factories.computeIfAbsent(module, any -> new ModuleFactory(module, clock));
+        return factories.computeIfAbsent(module, any -> new ModuleFactory(module, domains.classOf(module), clock));
     }
 
-    private static boolean readsPassword(LoginModuleEntry module) {
-        var type = JaasDomains.classOf(module);
+    private boolean readsPassword(LoginModuleEntry module) {
+        var type = domains.classOf(module);
         return !module.isNeutral()
                 && !CertificateLoginModule.class.isAssignableFrom(type)
                 && !type.equals(ExternalCertificateLoginModule.class)

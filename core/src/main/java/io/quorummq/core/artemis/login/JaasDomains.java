@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.configuration.BootstrapXml;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.core.plugin.PluginFolders;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ public final class JaasDomains {
     public static final String ACCEPTOR_OPTION = "securityDomain";
 
     private final Path home;
+    private final PluginFolders extensions;
     private final String domain;
     private final Optional<String> certificateDomain;
     private final Map<String, List<LoginModuleEntry>> modules = new LinkedHashMap<>();
@@ -57,6 +59,7 @@ public final class JaasDomains {
             Predicate<Path> wasImported,
             Predicate<Path> importsFromMainDomain) {
         this.home = home;
+        extensions = configuration.extensions();
         var brokerXml = configuration.file();
         var bootstrap = BootstrapXml.beside(brokerXml, home);
         domain = bootstrap
@@ -136,15 +139,10 @@ public final class JaasDomains {
      *
      * @throws ConfigurationException if it is missing or is not a login module
      */
-    public static Class<? extends LoginModule> classOf(LoginModuleEntry module) {
-        return classOf(module, JaasDomains.class.getClassLoader());
-    }
-
-    /** Works like {@link #classOf(LoginModuleEntry)}, for an instance whose jars are not on this process's class path. */
-    public static Class<? extends LoginModule> classOf(LoginModuleEntry module, ClassLoader loader) {
+    public Class<? extends LoginModule> classOf(LoginModuleEntry module) {
         var name = module.entry().getLoginModuleName();
         try {
-            return Class.forName(name, false, loader).asSubclass(LoginModule.class);
+            return extensions.loadExtension(name).asSubclass(LoginModule.class);
         } catch (ClassNotFoundException | LinkageError e) {
             throw new ConfigurationException(
                     module.describe("class " + name + " cannot be loaded (" + e

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.login;
 
 import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.core.plugin.ExtensionProxy;
 import java.time.InstantSource;
 import javax.security.auth.spi.LoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.LDAPLoginModule;
@@ -18,14 +19,9 @@ final class ModuleFactory {
     private final LoginFiles files = new LoginFiles();
     private @Nullable OidcProvider provider;
 
-    /**
-     * Creates the factory.
-     *
-     * @throws ConfigurationException if the class of the module cannot be loaded
-     */
-    ModuleFactory(LoginModuleEntry module, InstantSource clock) {
+    ModuleFactory(LoginModuleEntry module, Class<? extends LoginModule> type, InstantSource clock) {
         this.module = module;
-        this.type = JaasDomains.classOf(module);
+        this.type = type;
         this.clock = clock;
     }
 
@@ -50,7 +46,7 @@ final class ModuleFactory {
         }
         return type.equals(TextFileCertificateLoginModule.class)
                 ? files.certificateModule()
-                : type.getConstructor().newInstance();
+                : ExtensionProxy.create(type, LoginModule.class);
     }
 
     /** An invalid option fails the logins, rather than the start of the node. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.plugin;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.plugin.ExtensionProxy;
 import io.quorummq.core.plugin.ShardPlugins;
 import java.util.Arrays;
 import java.util.Optional;
@@ -18,8 +19,8 @@ public final class ArtemisPluginRejection extends Exception {
     /** Marks an exception, which the plugin may throw more than once. */
     public static void mark(ActiveMQException rejection, Object plugin) {
         if (markOf(rejection).isEmpty()) {
-            rejection.addSuppressed(new ArtemisPluginRejection(
-                    ShardPlugins.describeRejection(plugin.getClass().getSimpleName(), rejection.getMessage())));
+            rejection.addSuppressed(new ArtemisPluginRejection(ShardPlugins.describeRejection(
+                    ExtensionProxy.classOf(plugin).getSimpleName(), rejection.getMessage())));
         }
     }
 

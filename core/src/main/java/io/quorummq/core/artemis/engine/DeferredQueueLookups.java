@@ -50,7 +50,7 @@ final class DeferredQueueLookups {
     }
 
     /**
-     * Intercepts the lookups of management requests, and applies {@link ManagementFilters} to the controls of queues.
+     * Intercepts the lookups of management requests, and applies {@link ManagementFilters} to their controls.
      * Must be called before the first control is registered.
      */
     static void install(ManagementService management, DeferredQueues deferred, ManagementFilters.Limit limit) {
@@ -70,8 +70,7 @@ final class DeferredQueueLookups {
         @Override
         public @Nullable Object getByName(String name) {
             load(name.substring(name.indexOf('.') + 1));
-            var control = super.getByName(name);
-            return control instanceof QueueControl queue ? ManagementFilters.guard(queue, limit) : control;
+            return ManagementFilters.guard(super.getByName(name), limit);
         }
 
         @Override

@@ -273,8 +273,9 @@ final class EngineServer extends TenantSessionServer {
         DeferredQueueLookups.install(
                 getManagementService(),
                 deferredQueues(),
-                filter ->
-                        context.part(ResourceLimitEngine.class).texts().checkSelector(filter, "a management request"));
+                (filter, owner) -> context.part(ResourceLimitEngine.class)
+                        .texts()
+                        .checkFilter(SimpleString.of(owner), SimpleString.of(filter), "a management request"));
         paging.limitGlobalSize(getConfiguration());
         return super.createPagingManager();
     }

@@ -109,7 +109,16 @@ public final class TextLimits {
     /** Checks the filter of a queue, unless it exists with this filter. Clients declare a subscription to resume it. */
     public void checkFilter(SimpleString queue, @Nullable SimpleString filter, RemotingConnection client)
             throws LimitExceededException {
-        var existing = filter == null ? null : server.locateQueue(queue);
+        if (filter != null) {
+            checkFilter(queue, filter, client.getRemoteAddress());
+        }
+    }
+
+    /** Checks a filter, unless the queue or divert with the given name already has it. */
+    public void checkFilter(@Nullable SimpleString owner, SimpleString filter, String client)
+            throws LimitExceededException {
+        var postOffice = server.getPostOffice();
+        var existing = owner == null || postOffice == null ? null : postOffice.getBinding(owner);
         var stored = existing == null ? null : existing.getFilter();
         if (stored == null || !Objects.equals(filter, SelectorRewriter.asSent(stored.getFilterString()))) {
             checkSelector(filter, client);

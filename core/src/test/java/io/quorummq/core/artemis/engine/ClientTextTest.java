@@ -360,10 +360,46 @@ final class ClientTextTest {
         }
     }
 
+    @Test
+    void filterThatAManagementOperationStoresIsLimited() throws Exception {
+        var costly = "XPATH '//a[count(//a[count(//a) > 0]) > 0]'";
+        var json = "{\"name\": \"%s\", \"address\": \"a\", \"forwarding-address\": \"b\", \"filter-string\": \"%s\"}";
+        try (var engine = TestEngine.withLimits(home);
+                var connection = engine.core()) {
+            var session = connection.createSession();
+            var server = engine.engine().server();
+            server.getActiveMQServerControl().createQueue(json.formatted("stored", costly));
+            invoke(session, "broker", "createQueue", json.formatted("cheap", "a = 1"));
+
+            for (var operation :
+                    List.of("createQueue", "updateQueue", "createDivert", "updateDivert", "createBridge")) {
+                assertThat(invoke(session, "broker", operation, json.formatted("cheap", costly)))
+                        .as(operation)
+                        .contains("xpath-cost-max");
+            }
+            assertThat(invoke(session, "broker", "createQueue", "a", "q", costly, true, "ANYCAST"))
+                    .contains("xpath-cost-max");
+            assertThat(invoke(session, "broker", "createDivert", "d", "d", "a", "b", false, costly, null))
+                    .contains("xpath-cost-max");
+            assertThat(invoke(session, "broker", "updateQueue", json.formatted("stored", costly)))
+                    .contains("stored")
+                    .doesNotContain("xpath-cost-max");
+            assertThat(invoke(session, "broker", "createQueue", "{\"name\": \"plain\"}"))
+                    .contains("plain");
+            assertThat(server.locateQueue("cheap").getFilter().getFilterString().toString())
+                    .isEqualTo("a = 1");
+        }
+    }
+
     private static String manage(Session session, String operation, Object... parameters) throws JMSException {
+        return invoke(session, "queue.orders", operation, parameters);
+    }
+
+    private static String invoke(Session session, String resource, String operation, Object... parameters)
+            throws JMSException {
         var replies = session.createTemporaryQueue();
         var request = session.createMessage();
-        JMSManagementHelper.putOperationInvocation(request, "queue.orders", operation, parameters);
+        JMSManagementHelper.putOperationInvocation(request, resource, operation, parameters);
         request.setJMSReplyTo(replies);
         session.createProducer(session.createQueue("activemq.management")).send(request);
         return session.createConsumer(replies).receive(30_000).getBody(String.class);

@@ -5,10 +5,15 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.JsonUtil;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.management.ActiveMQServerControl;
 import org.apache.activemq.artemis.api.core.management.Parameter;
 import org.apache.activemq.artemis.api.core.management.QueueControl;
 import org.apache.activemq.artemis.core.filter.Filter;
@@ -21,30 +26,34 @@ import org.jspecify.annotations.Nullable;
  * Limits and {@linkplain FilterCorrector corrects} the filter of an operation on Artemis' management address, such as
  * {@code removeMessages}. Artemis parses and uses that filter in one method, and its only hook in between is the
  * factory for {@code XPATH} evaluators. The operation therefore gets its filter quoted as an {@code XPATH} expression,
- * whose evaluator is the corrected filter.
+ * whose evaluator is the corrected filter. A filter that the broker stores, in a queue, divert or bridge, is only limited
+ * here, and corrected where it is attached.
  */
 public final class ManagementFilters implements InvocationHandler {
     private static final ThreadLocal<@Nullable Corrected> CURRENT = new ThreadLocal<>();
 
-    private final QueueControl control;
+    private final Object control;
     private final Limit limit;
 
     /** Rejects a filter that is too long or too expensive. */
     public interface Limit {
-        void check(String filter) throws ActiveMQException;
+        /** Checks a filter. The owner is the name of the queue, divert or bridge that is to store it, if any. */
+        void check(String filter, @Nullable String owner) throws ActiveMQException;
     }
 
-    private ManagementFilters(QueueControl control, Limit limit) {
+    private ManagementFilters(Object control, Limit limit) {
         this.control = control;
         this.limit = limit;
     }
 
     /** Returns the control on which management requests are to be invoked. */
-    public static Object guard(QueueControl control, Limit limit) {
+    public static @Nullable Object guard(@Nullable Object control, Limit limit) {
+        if (!(control instanceof QueueControl || control instanceof ActiveMQServerControl)) {
+            return control;
+        }
+        Class<?> type = control instanceof QueueControl ? QueueControl.class : ActiveMQServerControl.class;
         return Proxy.newProxyInstance(
-                QueueControl.class.getClassLoader(),
-                new Class<?>[] {QueueControl.class},
-                new ManagementFilters(control, limit));
+                type.getClassLoader(), new Class<?>[] {type}, new ManagementFilters(control, limit));
     }
 
     /** Returns the filter of the operation that this thread is executing, if the expression stands for it. */
@@ -56,16 +65,19 @@ public final class ManagementFilters implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method operation, Object[] arguments) throws Throwable {
         var parameters = operation.getParameters();
+        var texts = new HashMap<String, String>();
         try {
             for (var i = 0; i < parameters.length; i++) {
                 var declared = parameters[i].getAnnotation(Parameter.class);
-                if (declared != null
-                        && declared.name().equals("filter")
-                        && arguments[i] instanceof String text
-                        && !text.isBlank()) {
-                    arguments[i] = substitute(text);
+                if (declared != null && arguments[i] instanceof String text && !text.isBlank()) {
+                    if (!(control instanceof QueueControl)) {
+                        texts.put(declared.name(), text);
+                    } else if (declared.name().equals("filter")) {
+                        arguments[i] = substitute(text);
+                    }
                 }
             }
+            checkStoredFilter(texts);
             return operation.invoke(control, arguments);
         } catch (InvocationTargetException e) {
             throw Objects.requireNonNull(e.getCause());
@@ -74,9 +86,30 @@ public final class ManagementFilters implements InvocationHandler {
         }
     }
 
+    private void checkStoredFilter(Map<String, String> arguments) throws ActiveMQException {
+        for (var argument : arguments.entrySet()) {
+            switch (argument.getKey()) {
+                case "filter", "filterString" -> check(argument.getValue(), arguments.get("name"));
+                case "queueConfiguration", "divertConfiguration", "bridgeConfiguration" -> {
+                    var json = JsonUtil.readJsonObject(argument.getValue());
+                    // Artemis takes the JSON text of a value that is not a string.
+                    var other = Objects.toString(json.get(QueueConfiguration.FILTER_STRING), "");
+                    check(
+                            json.getString(QueueConfiguration.FILTER_STRING, other),
+                            json.getString(QueueConfiguration.NAME, null));
+                }
+                default -> {}
+            }
+        }
+    }
+
+    private void check(String filter, @Nullable String owner) throws ActiveMQException {
+        limit.check(filter, owner);
+        SelectorDepthLimit.check(SimpleString.of(filter));
+    }
+
     private String substitute(String text) throws ActiveMQException {
-        limit.check(text);
-        SelectorDepthLimit.check(SimpleString.of(text));
+        check(text, null);
         var filter = FilterImpl.createFilter(text);
         if (filter == null) {
             return text;

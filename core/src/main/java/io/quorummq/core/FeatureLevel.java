@@ -71,6 +71,9 @@ public interface FeatureLevel {
     /** The level at which every node decodes all AMQP descriptors, so that annotations and properties may have them. */
     int AMQP_DESCRIPTORS = 6;
 
+    /** The level from which a new cluster records at which level it began, and checks the issuer of OIDC providers. */
+    int FOUNDING_LEVEL = 6;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.config.UserImport;
 import io.quorummq.control.metadata.ClusterCredentials;
+import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.LoginPlugin;
@@ -43,7 +44,7 @@ final class NodeLogins implements NodeService {
             NodeResources node,
             Supplier<BrokerConfiguration> current,
             ClusterCredentials credentials,
-            FeatureLevel level) {
+            ReplicatedFeatureLevel level) {
         var configuration = node.configuration();
         var settings = settingsOf(configuration);
         if (!settings.isEnabled()) {
@@ -54,7 +55,8 @@ final class NodeLogins implements NodeService {
         var hasSecurityPlugin = JaasDirectory.rolesIn(configuration).isOpenEnded();
         var enabled = new DirectoryLogins(
                 settings,
-                new JaasDirectory(domains, settings.timeout(), node.wall()),
+                new JaasDirectory(
+                        domains, settings.timeout(), node.wall(), () -> level.beganAt(FeatureLevel.FOUNDING_LEVEL)),
                 () -> new ConfiguredRoles(JaasDirectory.rolesIn(current.get()).names(), hasSecurityPlugin),
                 credentials,
                 level,

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.naming.AuthenticationException;
@@ -69,6 +70,7 @@ public final class JaasDirectory implements Directory {
     private final Duration timeout;
     private final InstantSource clock;
     private final boolean needsPasswords;
+    private final BooleanSupplier rejectsForeignIssuer;
     private final Map<LoginModuleEntry, ModuleFactory> factories = new ConcurrentHashMap<>();
 
     /**
@@ -78,14 +80,20 @@ public final class JaasDirectory implements Directory {
      * @throws ConfigurationException if the class of a module cannot be loaded
      */
     public JaasDirectory(JaasDomains domains, Duration timeout) {
-        this(domains, timeout, InstantSource.system());
+        this(domains, timeout, InstantSource.system(), () -> true);
     }
 
-    /** Creates a directory that caches signing keys by the given clock. */
-    public JaasDirectory(JaasDomains domains, Duration timeout, InstantSource clock) {
+    /**
+     * Creates a directory that caches signing keys by the given clock.
+     *
+     * @param rejectsForeignIssuer whether a discovery document with another issuer fails logins, or only causes a warning
+     */
+    public JaasDirectory(
+            JaasDomains domains, Duration timeout, InstantSource clock, BooleanSupplier rejectsForeignIssuer) {
         this.domains = domains;
         this.clock = clock;
         this.timeout = timeout;
+        this.rejectsForeignIssuer = rejectsForeignIssuer;
         var active = domains.modules().stream()
                 .filter(module -> domains.whySkipped(module).isEmpty())
                 .toList();
@@ -191,7 +199,8 @@ public final class JaasDirectory implements Directory {
             // Artemis' modules would look for their files beside the process-wide login.config.
             options.put("baseDir", module.baseDirectory(domains.home()).toString());
         }
-        return RecordingLoginModule.entryFor(() -> factory.create(request), flag, options, onFailure);
+        return RecordingLoginModule.entryFor(
+                () -> factory.create(request, rejectsForeignIssuer), flag, options, onFailure);
     }
 
     private boolean wouldSeeToken(LoginModuleEntry ldap, LoginRequest request) {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.login;
 
 import io.quorummq.core.credential.LoginRequest;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 import javax.security.auth.spi.LoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.LDAPLoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.OIDCLoginModule;
@@ -38,9 +39,9 @@ final class ModuleFactory {
     }
 
     /** Returns a module for one login. Four of Artemis' modules are replaced with corrected ones. */
-    LoginModule create(LoginRequest request) throws ReflectiveOperationException {
+    LoginModule create(LoginRequest request, BooleanSupplier rejectsForeignIssuer) throws ReflectiveOperationException {
         if (type.equals(OIDCLoginModule.class)) {
-            return new TokenLoginModule(provider(), request);
+            return new TokenLoginModule(provider(), request, rejectsForeignIssuer);
         }
         if (type.equals(LDAPLoginModule.class)) {
             return new LdapLoginModule();

@@ -19,13 +19,16 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.spi.core.security.jaas.oidc.OIDCSupport;
 import org.apache.activemq.artemis.spi.core.security.jaas.oidc.OIDCSupport.ConfigKey;
 import org.apache.activemq.artemis.spi.core.security.jaas.oidc.SharedHttpClientAccess;
@@ -38,6 +41,9 @@ import org.slf4j.LoggerFactory;
  * key causes a new fetch, at a limited rate. The class is thread-safe.
  */
 final class OidcProvider {
+    /** The option that lists the accepted issuers, for a provider whose tokens do not name its URL. */
+    static final String ISSUER = "issuer";
+
     private static final Logger LOG = LoggerFactory.getLogger(OidcProvider.class);
     private static final int DOCUMENT_BYTES_MAX = 1 << 20;
     private static final int REASON_CHARACTERS_MAX = 300;
@@ -49,6 +55,7 @@ final class OidcProvider {
     private final Map<String, ?> options;
     private final InstantSource clock;
     private final String url;
+    private final List<String> listedIssuers;
     private final Duration cacheTime;
     private final Duration fetchInterval;
     private final Duration timeout;
@@ -72,6 +79,9 @@ final class OidcProvider {
             throw new IllegalArgumentException("the option provider is missing");
         }
         url = provider.replaceFirst("/+$", "");
+        listedIssuers = options.get(ISSUER) instanceof String list
+                ? Stream.of(list.split(",", -1)).map(String::strip).toList()
+                : List.of();
         cacheTime = Duration.ofSeconds(OIDCSupport.intOption(ConfigKey.CACHE_KEYS_TIME_SECONDS, options));
         fetchInterval = Duration.ofSeconds(Integer.parseInt(
                 Objects.toString(options.get(ConfigKey.METADATA_RETRY_TIME_SECONDS.getName()), DEFAULT_RETRY_SECONDS)));
@@ -104,6 +114,19 @@ final class OidcProvider {
         return Objects.requireNonNull(keys);
     }
 
+    List<String> allowedIssuers(Keys published) {
+        return listedIssuers.isEmpty() ? List.of(published.issuer()) : listedIssuers;
+    }
+
+    /** Describes a violation of OpenID Connect Discovery 1.0, section 4.3, unless the operator has listed that issuer. */
+    Optional<String> mismatchOf(String issuer) {
+        return issuer.equals(url) || issuer.equals(url + "/") || listedIssuers.contains(issuer)
+                ? Optional.empty()
+                : Optional.of("the discovery document of " + url + " names the issuer "
+                        + LineSanitizer.of(issuer, REASON_CHARACTERS_MAX)
+                        + "; correct the option provider, or list that issuer in the option " + ISSUER);
+    }
+
     /** A clock that was set back must neither prolong the cache nor postpone the next fetch. */
     private boolean isWithin(Duration span, Instant start) {
         return Duration.between(start, clock.instant()).abs().compareTo(span) < 0;
@@ -127,8 +150,12 @@ final class OidcProvider {
                 throw new IOException("the discovery document lacks issuer or jwks_uri");
             }
             var set = JWKSet.parse(get(location)).toPublicJWKSet();
-            if (set.isEmpty()) {
-                throw new IOException(location + " lists no public key");
+            var previous = keys;
+            if (previous == null || !previous.issuer().equals(issuer)) {
+                mismatchOf(issuer).ifPresent(mismatch -> LOG.warn("OIDC issuer mismatch: {}", mismatch));
+            }
+            if (set.isEmpty() && (previous == null || !previous.set().isEmpty())) {
+                LOG.warn("The OIDC provider {} publishes no signing key, so its tokens are rejected", url);
             }
             keys = new Keys(issuer, set, clock.instant());
         } catch (IOException | ParseException | ExecutionException | InterruptedException | TimeoutException e) {

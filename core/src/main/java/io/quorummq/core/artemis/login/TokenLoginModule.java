@@ -28,7 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.login.FailedLoginException;
@@ -45,22 +45,21 @@ import org.jspecify.annotations.Nullable;
  * tokens of RFC 9068, does not split a user name at its spaces, and gets its keys from an {@link OidcProvider}.
  */
 final class TokenLoginModule implements LoginModule {
-    /** The option that lists the accepted issuers, for a provider whose tokens do not name the one that it publishes. */
-    private static final String ISSUER = "issuer";
-
     private static final String ACCESS_TOKEN = "at+jwt";
     private static final Set<String> TYPES = Set.of("", "jwt", ACCESS_TOKEN);
 
     private final OidcProvider provider;
     private final LoginRequest request;
+    private final BooleanSupplier rejectsForeignIssuer;
     private Subject subject = new Subject();
     private Map<String, ?> options = Map.of();
     private @Nullable JWT token;
     private JWTClaimsSet claims = new JWTClaimsSet.Builder().build();
 
-    TokenLoginModule(OidcProvider provider, LoginRequest request) {
+    TokenLoginModule(OidcProvider provider, LoginRequest request, BooleanSupplier rejectsForeignIssuer) {
         this.provider = provider;
         this.request = request;
+        this.rejectsForeignIssuer = rejectsForeignIssuer;
     }
 
     @Override
@@ -83,7 +82,7 @@ final class TokenLoginModule implements LoginModule {
             }
             claims = parsed.getJWTClaimsSet();
             checkClaims(typeOf(parsed));
-            checkCertificate();
+            checkBinding();
             token = parsed;
             return true;
         } catch (ParseException | BadJOSEException | JOSEException e) {
@@ -106,13 +105,15 @@ final class TokenLoginModule implements LoginModule {
         processor.setJWSTypeVerifier((type, context) -> {});
         processor.setJWTClaimsSetVerifier(null);
         var issuer = processor.process(signed, null).getIssuer();
-        var allowed = options.get(ISSUER) instanceof String list
-                ? Stream.of(list.split(",", -1)).map(String::strip).toList()
-                : List.of(keys.issuer());
+        var mismatch = provider.mismatchOf(keys.issuer());
+        if (mismatch.isPresent() && rejectsForeignIssuer.getAsBoolean()) {
+            throw new BadJOSEException(mismatch.get());
+        }
+        var allowed = provider.allowedIssuers(keys);
         // Whether the claim may be missing is up to requiredClaims.
         if (issuer != null && !allowed.contains(issuer)) {
             throw new BadJOSEException("the issuer is " + issuer + "; allowed: " + String.join(", ", allowed)
-                    + ". The option " + ISSUER + " sets the allowed issuers");
+                    + ". The option " + OidcProvider.ISSUER + " sets the allowed issuers");
         }
     }
 
@@ -126,7 +127,9 @@ final class TokenLoginModule implements LoginModule {
             throw new BadJOSEException("the type is " + type + "; allowed: JWT, " + ACCESS_TOKEN + " or none");
         }
         var required = new HashSet<>(listOption(ConfigKey.REQUIRED_CLAIMS));
-        if (type.equals(ACCESS_TOKEN) && !options.containsKey(ConfigKey.REQUIRED_CLAIMS.getName())) {
+        // Version 1 tokens of Microsoft Entra ID name their client in appid.
+        if ((type.equals(ACCESS_TOKEN) || claims.getClaim("appid") != null)
+                && !options.containsKey(ConfigKey.REQUIRED_CLAIMS.getName())) {
             required.remove("azp");
         }
         var audience = options.containsKey(ConfigKey.AUDIENCE.getName())
@@ -137,7 +140,11 @@ final class TokenLoginModule implements LoginModule {
         verifier.verify(claims, null);
     }
 
-    private void checkCertificate() throws BadJOSEException {
+    private void checkBinding() throws BadJOSEException {
+        if (claimAt("cnf.jkt") != null) {
+            throw new BadJOSEException(
+                    "the token is bound to a DPoP key (cnf.jkt); allowed: bearer and certificate-bound tokens");
+        }
         // RFC 8705 defines the first name, and Artemis reads the second.
         var thumbprint = claimAt("cnf.x5t#S256") == null ? claimAt("cnf.x5t#256") : claimAt("cnf.x5t#S256");
         var isPresented = request.certificates().stream()

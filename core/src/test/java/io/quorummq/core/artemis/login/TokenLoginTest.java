@@ -58,6 +58,8 @@ final class TokenLoginTest {
     private final String url = "http://127.0.0.1:" + provider.getAddress().getPort();
     private volatile List<JWK> published = List.of(FIRST);
     private volatile int status = 200;
+    private volatile String issuer = url;
+    private boolean isNewCluster = true;
 
     TokenLoginTest() throws IOException {
         provider.createContext("/", exchange -> {
@@ -65,7 +67,7 @@ final class TokenLoginTest {
             keyRequests.addAndGet(isForKeys ? 1 : 0);
             var json = isForKeys
                     ? new JWKSet(published).toString()
-                    : "{\"issuer\": \"%1$s\", \"jwks_uri\": \"%1$s/keys\"}".formatted(url);
+                    : "{\"issuer\": \"%s\", \"jwks_uri\": \"%s/keys\"}".formatted(issuer, url);
             exchange.sendResponseHeaders(status, 0);
             exchange.getResponseBody().write(json.getBytes(UTF_8));
             exchange.close();
@@ -161,6 +163,38 @@ final class TokenLoginTest {
     }
 
     @Test
+    void foreignDiscoveryDocumentNeedsAnUpgradedClusterOrTheOption() throws Exception {
+        issuer = "https://other.example";
+        var token = token(FIRST, claims().issuer(issuer));
+
+        assertThat(failureOf(directory(""), token)).hasMessageContainingAll("discovery document", issuer);
+        assertThat(directory("issuer=\"" + issuer + "\"").authenticate(token).name())
+                .isEqualTo("alice");
+        isNewCluster = false;
+        assertThat(directory("").authenticate(token).name()).isEqualTo("alice");
+    }
+
+    @Test
+    void emptyKeySetWithdrawsAllKeys() throws Exception {
+        var directory = directory("");
+        directory.authenticate(token(FIRST, claims()));
+
+        published = List.of();
+        advance(Duration.ofSeconds(5));
+
+        assertThat(failureOf(directory, token(SECOND, claims())).isOutage()).isFalse();
+        assertThat(failureOf(directory, token(FIRST, claims())).isOutage()).isFalse();
+    }
+
+    @Test
+    void entraVersion1TokenNamesItsClientInAppid() throws Exception {
+        var token = token(FIRST, claims().claim("azp", null).claim("appid", "app"));
+
+        assertThat(directory("").authenticate(token).name()).isEqualTo("alice");
+        assertThat(failureOf(directory("requiredClaims=azp"), token)).hasMessageContaining("azp");
+    }
+
+    @Test
     void invalidTokensAreRejected() throws Exception {
         var directory = directory("");
         var forged = new RSAKey.Builder(SECOND).keyID(FIRST.getKeyID()).build();
@@ -174,6 +208,7 @@ final class TokenLoginTest {
                         token(FIRST, claims().expirationTime(null)),
                         token(FIRST, claims().claim("cnf", Map.of("x5t#256", "abc"))),
                         token(FIRST, claims().claim("cnf", Map.of("x5t#S256", "abc"))),
+                        token(FIRST, claims().claim("cnf", Map.of("jkt", "abc"))),
                         LoginRequest.ofToken(new PlainJWT(claims().build()).serialize()),
                         LoginRequest.ofToken("password")))
                 .noneMatch(request -> failureOf(directory, request).isOutage());
@@ -214,7 +249,7 @@ final class TokenLoginTest {
                 etc.resolve("broker.xml"),
                 "<configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'/></configuration>");
         var domains = new JaasDomains(BrokerConfiguration.read(brokerXml, home), home);
-        return new JaasDirectory(domains, Duration.ofSeconds(1), now::get);
+        return new JaasDirectory(domains, Duration.ofSeconds(1), now::get, () -> isNewCluster);
     }
 
     private void advance(Duration time) {

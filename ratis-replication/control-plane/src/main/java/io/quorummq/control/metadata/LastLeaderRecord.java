@@ -13,8 +13,9 @@ import java.util.Properties;
  *
  * @param label the label of the node that was the leader
  * @param level the cluster's feature level; see {@code docs/decisions/0019-levels.md}
+ * @param foundingLevel the level at which the cluster was created, or 0 if that was not recorded
  */
-public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, int level) {
+public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, int level, int foundingLevel) {
 
     /**
      * Stored in a property that the first release parses as a number. A node of that release then fails to become the
@@ -25,9 +26,15 @@ public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, 
     private static final String LEADER = "leader";
     private static final String HASH = "hash";
     private static final String LEVEL = "level";
+    private static final String FOUNDING_LEVEL = "founding-level";
     private static final String JOURNAL_FILE_BYTES = "journal-file-bytes";
     /** The property from which nodes that support feature levels read the journal file size. */
     private static final String JOURNAL_FILE_SIZE = "journal-file-size";
+
+    /** Creates a record without a founding level. */
+    public LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, int level) {
+        this(label, behaviour, level, 0);
+    }
 
     /** Parses a record written by {@link #text} or by the first release. */
     public static LastLeaderRecord of(String text) {
@@ -42,7 +49,8 @@ public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, 
         return new LastLeaderRecord(
                 properties.getProperty(LEADER, "?"),
                 new BrokerConfigFingerprint(properties.getProperty(HASH, ""), Long.parseLong(journalFileBytes)),
-                Integer.parseInt(properties.getProperty(LEVEL, Integer.toString(ClusterFeatureLevels.FIRST_LEVEL))));
+                Integer.parseInt(properties.getProperty(LEVEL, Integer.toString(ClusterFeatureLevels.FIRST_LEVEL))),
+                Integer.parseInt(properties.getProperty(FOUNDING_LEVEL, "0")));
     }
 
     /**
@@ -63,6 +71,6 @@ public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, 
                 JOURNAL_FILE_BYTES + "=" + (level == ClusterFeatureLevels.FIRST_LEVEL ? journalFileBytes : TOO_OLD),
                 JOURNAL_FILE_SIZE + "=" + journalFileBytes,
                 LEVEL + "=" + level,
-                "");
+                foundingLevel == 0 ? "" : FOUNDING_LEVEL + "=" + foundingLevel + "\n");
     }
 }

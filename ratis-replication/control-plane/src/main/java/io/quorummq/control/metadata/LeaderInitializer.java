@@ -84,7 +84,11 @@ public final class LeaderInitializer implements NodeService {
         last.ifPresent(this::requireSameJournal);
         difference(last).ifPresent(words -> LOG.warn("This node is becoming the leader although {}", words));
         var mine = new LastLeaderRecord(
-                self, fingerprint.get(), last.map(LastLeaderRecord::level).orElse(firstLevel));
+                self,
+                fingerprint.get(),
+                last.map(LastLeaderRecord::level).orElse(firstLevel),
+                last.map(LastLeaderRecord::foundingLevel)
+                        .orElse(firstLevel >= FeatureLevel.FOUNDING_LEVEL ? firstLevel : 0));
         if (!last.equals(Optional.of(mine))) {
             BackgroundTasks.logFailure(write(files, mine), "recording the current leader in the replicated files");
         }
@@ -105,7 +109,9 @@ public final class LeaderInitializer implements NodeService {
     /** Raises the feature level. The future completes once the new level is in effect. */
     public synchronized CompletableFuture<Void> raiseLevel(LeaderFiles files, int level) {
         try {
-            return write(files, new LastLeaderRecord(self, fingerprint.get(), level));
+            int founding =
+                    readRecord(files).map(LastLeaderRecord::foundingLevel).orElse(0);
+            return write(files, new LastLeaderRecord(self, fingerprint.get(), level, founding));
         } catch (IOException fenced) {
             return CompletableFuture.failedFuture(fenced);
         }

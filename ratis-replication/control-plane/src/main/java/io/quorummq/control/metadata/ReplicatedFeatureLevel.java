@@ -54,6 +54,13 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
         return inForce;
     }
 
+    /** Returns whether the cluster was created at the given level or above, and not upgraded to it. */
+    public boolean beganAt(int level) {
+        return files.text(ClusterFiles.CONFIGURATION)
+                .filter(text -> LastLeaderRecord.of(text).foundingLevel() >= level)
+                .isPresent();
+    }
+
     private synchronized void read(FileId version) {
         files.text(version).map(LastLeaderRecord::of).ifPresent(last -> {
             inForce = Math.max(inForce, last.level());

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a leader imports the users of an Artemis instance into the replicated files. */
 final class ClusterCredentialsTest {
@@ -46,17 +48,33 @@ final class ClusterCredentialsTest {
         leadership.close();
     }
 
-    private void becomeLeader(Credential... users) throws IOException {
+    private LeaderInitializer becomeLeader(Credential... users) throws IOException {
         var clusterFiles = new ClusterFiles(leadership::store);
-        new LeaderInitializer(
-                        "n1",
-                        () -> BEHAVIOUR,
-                        clusterFiles,
-                        credentials,
-                        new ArtemisUsers(List.of(users), List.of("etc/staff.properties", "etc/robots.properties")),
-                        ReplicatedFeatureLevel.OWN)
-                .prepare(files);
+        var initializer = new LeaderInitializer(
+                "n1",
+                () -> BEHAVIOUR,
+                clusterFiles,
+                credentials,
+                new ArtemisUsers(List.of(users), List.of("etc/staff.properties", "etc/robots.properties")),
+                ReplicatedFeatureLevel.OWN);
+        initializer.prepare(files);
         files.sync();
+        return initializer;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void clusterRemembersWhetherItWasUpgraded(boolean isUpgraded) throws IOException {
+        if (isUpgraded) {
+            files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 5).text()))
+                    .join();
+        }
+
+        becomeLeader().raiseLevel(files, ReplicatedFeatureLevel.OWN).join();
+        becomeLeader();
+
+        var level = new ReplicatedFeatureLevel(new ClusterFiles(leadership::store), ReplicatedFeatureLevel.OWN);
+        assertThat(level.beganAt(ReplicatedFeatureLevel.OWN)).isEqualTo(!isUpgraded);
     }
 
     @Test

@@ -30,4 +30,27 @@ public interface PluginContext {
      * @throws IllegalArgumentException if the name is invalid, or the plugin already has 100 counters
      */
     LongConsumer counter(String name);
+
+    /**
+     * Returns a function that counts the uses of a setting, for {@code quorummq plugins} and the metric
+     * {@code quorummq_plugin_rule_calls_total}. All instances on a node share the count.
+     *
+     * @throws IllegalArgumentException if the key is not among the {@link #settings()}
+     */
+    default LongConsumer ruleCounter(String key) {
+        return amount -> {};
+    }
+
+    /**
+     * Reports a doubtful setting from {@link BrokerPlugin#configure}. {@code quorummq check} prints the first 100 warnings of a
+     * plugin, and a starting node logs them.
+     */
+    default void warn(String text) {
+        logger().log(System.Logger.Level.WARNING, text);
+    }
+
+    /** Returns the delimiter and the wildcards that address settings use. */
+    default AddressSyntax addressSyntax() {
+        return AddressSyntax.DEFAULT;
+    }
 }

@@ -3,6 +3,7 @@ package io.quorummq.core.plugin;
 
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.LogLimiter;
+import io.quorummq.plugin.AddressSyntax;
 import io.quorummq.plugin.BrokerEventListener;
 import io.quorummq.plugin.BrokerPlugin;
 import io.quorummq.plugin.MessagePolicy;
@@ -13,8 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -29,30 +34,45 @@ public final class LoadedPlugin {
     private static final Logger LOG = LoggerFactory.getLogger(LoadedPlugin.class);
     private static final Pattern COUNTER_NAME = Pattern.compile("[a-z0-9_]{1,64}");
     private static final int COUNTERS_MAX = 100;
+    private static final int WARNINGS_MAX = 100;
+    private static final int WARNING_CHARACTERS_MAX = 500;
 
     private final String name;
     private final PluginDeclaration declaration;
     private final Class<?> type;
     private final PluginOrigin origin;
     private final Path home;
+    private final AddressSyntax syntax;
     private final PluginStatistics statistics;
     private final LogLimiter failures;
     private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
+    private final Map<String, LongAdder> ruleCalls = new LinkedHashMap<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     /** Code of the plugin. */
     interface Code {
         void run() throws Exception;
     }
 
-    LoadedPlugin(String name, PluginDeclaration declaration, Class<?> type, Path home, LongSupplier nanoTime)
+    LoadedPlugin(
+            String name,
+            PluginDeclaration declaration,
+            Class<?> type,
+            Path home,
+            AddressSyntax syntax,
+            LongSupplier nanoTime)
             throws IOException {
         this.name = name;
         this.declaration = declaration;
         this.type = type;
         this.origin = PluginOrigin.of(type);
         this.home = home;
+        this.syntax = syntax;
         this.statistics = new PluginStatistics(nanoTime);
         this.failures = new LogLimiter(Duration.ofSeconds(10), nanoTime);
+        declaration
+                .repeatedKeys()
+                .forEach(key -> warn("the key '" + key + "' is repeated, and only its last value applies"));
     }
 
     /** Returns the simple name of the class, with a number if the class is configured more than once. */
@@ -92,6 +112,21 @@ public final class LoadedPlugin {
     /** Returns the plugin's own counters by name. */
     public Map<String, LongAdder> counters() {
         return Collections.unmodifiableMap(counters);
+    }
+
+    /** Returns the calls of the plugin's rules by their keys. */
+    public synchronized Map<String, LongAdder> ruleCalls() {
+        return new LinkedHashMap<>(ruleCalls);
+    }
+
+    synchronized List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private synchronized void warn(String text) {
+        if (warnings.size() < WARNINGS_MAX) {
+            warnings.add("plugin " + name + ": " + LineSanitizer.of(text, WARNING_CHARACTERS_MAX));
+        }
     }
 
     /** Creates an instance and configures it. */
@@ -137,7 +172,19 @@ public final class LoadedPlugin {
             throw new IllegalArgumentException(
                     "counter " + counter + " is one too many; allowed: " + COUNTERS_MAX + " counters");
         }
-        var count = counters.computeIfAbsent(counter, any -> new LongAdder());
+        return adderOf(counters, counter);
+    }
+
+    private synchronized LongConsumer ruleCounter(String key) {
+        if (!declaration.settings().containsKey(key)) {
+            throw new IllegalArgumentException(
+                    "the rule is '" + LineSanitizer.of(key, 80) + "'; allowed: the key of a property of the plugin");
+        }
+        return adderOf(ruleCalls, key);
+    }
+
+    private static LongConsumer adderOf(Map<String, LongAdder> counts, String key) {
+        var count = counts.computeIfAbsent(key, any -> new LongAdder());
         return amount -> count.add(Math.max(0, amount));
     }
 
@@ -178,6 +225,21 @@ public final class LoadedPlugin {
         @Override
         public LongConsumer counter(String counter) {
             return LoadedPlugin.this.counter(counter);
+        }
+
+        @Override
+        public LongConsumer ruleCounter(String key) {
+            return LoadedPlugin.this.ruleCounter(key);
+        }
+
+        @Override
+        public void warn(String text) {
+            LoadedPlugin.this.warn(text);
+        }
+
+        @Override
+        public AddressSyntax addressSyntax() {
+            return syntax;
         }
     }
 }

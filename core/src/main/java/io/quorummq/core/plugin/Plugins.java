@@ -4,6 +4,7 @@ package io.quorummq.core.plugin;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.thread.CauseChain;
+import io.quorummq.plugin.AddressSyntax;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -27,7 +28,12 @@ public final class Plugins implements AutoCloseable {
      *
      * @throws ConfigurationException if a plugin cannot be loaded or rejects its settings
      */
-    public Plugins(List<PluginDeclaration> declared, Path home, InstantSource clock, LongSupplier nanoTime) {
+    public Plugins(
+            List<PluginDeclaration> declared,
+            Path home,
+            AddressSyntax syntax,
+            InstantSource clock,
+            LongSupplier nanoTime) {
         var own = declared.stream().filter(plugin -> !plugin.isArtemis()).count();
         if (own > PLUGINS_MAX) {
             throw new ConfigurationException("there are " + own + " plugins; allowed: " + PLUGINS_MAX);
@@ -39,7 +45,12 @@ public final class Plugins implements AutoCloseable {
                 var type = folders.load(declaration);
                 var count = counts.merge(type.getSimpleName(), 1, Integer::sum);
                 var plugin = new LoadedPlugin(
-                        type.getSimpleName() + (count == 1 ? "" : "-" + count), declaration, type, home, nanoTime);
+                        type.getSimpleName() + (count == 1 ? "" : "-" + count),
+                        declaration,
+                        type,
+                        home,
+                        syntax,
+                        nanoTime);
                 validate(plugin, clock);
                 all.add(plugin);
             } catch (Exception | LinkageError | AssertionError | ServiceConfigurationError e) {
@@ -73,6 +84,11 @@ public final class Plugins implements AutoCloseable {
         var isExplained = failure instanceof IllegalArgumentException || failure instanceof ConfigurationException;
         return LineSanitizer.of(
                 isExplained && !text.isEmpty() ? text : CauseChain.root(failure).toString(), REASON_LENGTH_MAX);
+    }
+
+    /** Describes the settings that are usable, but probably not what the operator meant. */
+    public List<String> warnings() {
+        return all.stream().flatMap(plugin -> plugin.warnings().stream()).toList();
     }
 
     public List<LoadedPlugin> all() {

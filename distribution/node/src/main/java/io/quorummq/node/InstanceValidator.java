@@ -28,6 +28,7 @@ import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -87,6 +88,12 @@ public final class InstanceValidator {
                 usable.ignoredProtocols()
                         .forEach(note -> report.add(ConfigFinding.ignored(usable.file() + ": " + note)));
                 report.addAll(usable.findings());
+                collectErrors(() -> {
+                    try (var plugins = usable.loadPlugins(InstantSource.system())) {
+                        plugins.warnings()
+                                .forEach(text -> report.add(ConfigFinding.warning(usable.file() + ": " + text)));
+                    }
+                });
             });
         }
         if (users != null) {

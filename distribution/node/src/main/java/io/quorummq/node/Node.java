@@ -66,8 +66,9 @@ public final class Node implements AutoCloseable {
             configuration.warnings().forEach(warning -> LOG.warn("{}: {}", configuration.file(), warning));
             var budget = MemoryBudget.ofThisProcess();
             var alarm = memoryAlarm(configuration, budget, isEmbedded);
-            assembly = new NodeAssembly(
-                    NodeResources.of(home, configuration, budget, alarm, wall, random), lock, new NodeHealth());
+            var resources = NodeResources.of(home, configuration, budget, alarm, wall, random);
+            assembly = new NodeAssembly(resources, lock, new NodeHealth());
+            resources.plugins().warnings().forEach(warning -> LOG.warn("{}", warning));
             InstanceValidator.findingsAtStart(home, configuration, random)
                     .forEach(finding -> LOG.warn("{}", finding.text()));
 

@@ -77,7 +77,11 @@ final class PluginService implements NodeService {
                 counts.rejections(),
                 counts.errors(),
                 counts.droppedEvents(),
-                counts.seconds());
+                counts.seconds(),
+                plugin.ruleCalls().entrySet().stream()
+                        .map(rule -> new PluginListing.RuleCalls(
+                                rule.getKey(), rule.getValue().sum()))
+                        .toList());
     }
 
     private CompletableFuture<PluginListing> listAll() {
@@ -189,6 +193,13 @@ final class PluginService implements NodeService {
     @Override
     public void beforeScrape() {
         for (var plugin : plugins) {
+            plugin.ruleCalls()
+                    .forEach(
+                            (key, count) -> FunctionCounter.builder("quorummq.plugin.rule.calls", count, LongAdder::sum)
+                                    .description(
+                                            "Messages to which a rule of a plugin, such as a key of JsonSchemaPolicy, has been applied")
+                                    .tags("plugin", plugin.name(), "rule", key)
+                                    .register(registry));
             plugin.counters()
                     .forEach((name, count) -> FunctionCounter.builder("quorummq.plugin.custom", count, LongAdder::sum)
                             .description("A counter that a plugin defines")

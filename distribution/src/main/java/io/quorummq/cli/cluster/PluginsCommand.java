@@ -15,6 +15,7 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.PluginListing;
 import io.quorummq.control.protocol.PluginListing.PluginEntry;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -83,6 +84,7 @@ public final class PluginsCommand implements Callable<Integer> {
                     .lines(column -> column >= header.indexOf("CALLS"))
                     .forEach(out::println);
         }
+        printRules(listing, out);
         for (var node : listing.nodes()) {
             if (node.plugins().isEmpty()) {
                 out.println(node.node() + ": " + (node.error().isEmpty() ? "no plugins" : node.error()));
@@ -90,6 +92,24 @@ public final class PluginsCommand implements Callable<Integer> {
         }
         if (listing.hasDifferences()) {
             out.println("warning: the nodes differ in their plugins, or in the order or settings of their policies");
+        }
+    }
+
+    private static void printRules(PluginListing listing, PrintWriter out) {
+        var header = List.of("NODE", "PLUGIN", "RULE", "CALLS");
+        var rows = new ArrayList<>(List.of(header));
+        for (var node : listing.nodes()) {
+            for (var plugin : node.plugins()) {
+                plugin.rules()
+                        .forEach(rule ->
+                                rows.add(List.of(node.node(), plugin.name(), rule.key(), Long.toString(rule.calls()))));
+            }
+        }
+        if (rows.size() > 1) {
+            out.println();
+            new TextTable(rows)
+                    .lines(column -> column == header.indexOf("CALLS"))
+                    .forEach(out::println);
         }
     }
 

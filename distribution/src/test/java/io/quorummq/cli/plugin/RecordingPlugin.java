@@ -73,7 +73,7 @@ public final class RecordingPlugin implements MessagePolicy, BrokerEventListener
     public void configure(PluginContext given) {
         context = given;
         log = log(given.settings().get("log"));
-        accepted = given.counter("accepted");
+        accepted = given.counter("accepted").andThen(given.ruleCounter("log"));
     }
 
     @Override

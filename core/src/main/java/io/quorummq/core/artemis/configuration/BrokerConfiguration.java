@@ -12,6 +12,7 @@ import io.quorummq.core.plugin.PluginDeclaration;
 import io.quorummq.core.plugin.PluginFolders;
 import io.quorummq.core.plugin.Plugins;
 import io.quorummq.core.thread.CauseChain;
+import io.quorummq.plugin.AddressSyntax;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -465,7 +466,9 @@ public final class BrokerConfiguration {
      * @throws ConfigurationException if one of them cannot be loaded or rejects its settings
      */
     public Plugins loadPlugins(InstantSource clock) {
-        return new Plugins(userPlugins, home, clock, System::nanoTime);
+        var wildcards = artemis.getWildcardConfiguration();
+        var syntax = new AddressSyntax(wildcards.getDelimiter(), wildcards.getSingleWord(), wildcards.getAnyWords());
+        return new Plugins(userPlugins, home, syntax, clock, System::nanoTime);
     }
 
     /** Returns the endpoints that the engine will open, one for each acceptor that listens on a port. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.configuration;
 
 import io.quorummq.core.plugin.PluginDeclaration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Predicate;
@@ -20,11 +21,15 @@ final class PluginElements {
         return xml.elements(ELEMENT).stream()
                 .map(element -> {
                     var settings = new LinkedHashMap<String, String>();
-                    named(element, "property")
-                            .forEach(property ->
-                                    settings.put(property.getAttribute("key"), property.getAttribute("value")));
+                    var repeated = new ArrayList<String>();
+                    for (var property : named(element, "property")) {
+                        var key = property.getAttribute("key");
+                        if (settings.put(key, property.getAttribute("value")) != null) {
+                            repeated.add(key);
+                        }
+                    }
                     return new PluginDeclaration(
-                            element.getAttribute(CLASS), settings, !isOwn.test(element.getAttribute(CLASS)));
+                            element.getAttribute(CLASS), settings, repeated, !isOwn.test(element.getAttribute(CLASS)));
                 })
                 .toList();
     }

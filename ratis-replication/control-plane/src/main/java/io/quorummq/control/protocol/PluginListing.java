@@ -50,9 +50,13 @@ public record PluginListing(List<NodePlugins> nodes) {
             long rejections,
             long errors,
             long droppedEvents,
-            double seconds) {
+            double seconds,
+            List<RuleCalls> rules) {
         public static final String ARTEMIS = "artemis";
     }
+
+    /** How often the rule with a key has been applied. */
+    public record RuleCalls(String key, long calls) {}
 
     /** Returns whether any two nodes differ. */
     public boolean hasDifferences() {

@@ -1,128 +1,97 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.plugins;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.networknt.schema.OutputFormat;
-import com.networknt.schema.Schema;
-import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SchemaRegistry;
-import com.networknt.schema.SpecificationVersion;
 import io.quorummq.plugin.IncomingMessage;
 import io.quorummq.plugin.MessagePolicy;
 import io.quorummq.plugin.MessageRejectedException;
 import io.quorummq.plugin.PluginContext;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
- * Rejects messages whose body does not match a JSON Schema. Each setting has an address as its key and a schema file as
- * its value. A key that ends with {@code #} stands for all addresses that start with the rest; the first matching setting applies.
+ * Rejects messages whose body does not match a JSON Schema. Each rule is a setting with an address, which may have
+ * wildcards, as its key and a schema file as its value. The first matching rule applies.
  */
 public final class JsonSchemaPolicy implements MessagePolicy {
-    /** A body with a repeated member could mean one thing here and another to its consumer. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
-
-    /** Java would fetch a file URL that has a host over FTP. The validator reads json-schema.org from its own jar. */
-    private static final String LOCAL_LOCATION = "(file:(/|///)|classpath:/?)[^/].*|https?://json-schema\\.org/.*";
+    private static final String ENFORCE_FORMATS = "quorummq.enforce-formats";
 
     private final List<Rule> rules = new ArrayList<>();
+    private Consumer<String> log = warning -> {};
 
-    private record Rule(String key, Schema schema) {
-        boolean matches(String address) {
-            return key.endsWith("#") ? address.regionMatches(0, key, 0, key.length() - 1) : address.equals(key);
-        }
-    }
+    private record Rule(
+            AddressKey key, AddressKey lowercaseKey, BodySchema schema, LongConsumer calls, AtomicBoolean hasWarned) {}
 
     /** Creates a policy that accepts everything until it is configured. */
     public JsonSchemaPolicy() {}
 
     @Override
     public void configure(PluginContext context) {
-        for (var setting : context.settings().entrySet()) {
-            var file = context.home().resolve(setting.getValue());
+        log = warning -> context.logger().log(System.Logger.Level.WARNING, warning);
+        var settings = new LinkedHashMap<>(context.settings());
+        var millis = Long.parseLong(take(settings, CpuBudget.SETTING, "1000", "[1-9][0-9]{1,5}", "10 to 999999"));
+        var enforcesFormats =
+                Boolean.parseBoolean(take(settings, ENFORCE_FORMATS, "true", "true|false", "true or false"));
+        var schemas = new HashMap<Path, BodySchema>();
+        settings.forEach((key, name) -> {
+            var file = context.home().resolve(name).toAbsolutePath();
             try {
-                rules.add(new Rule(setting.getKey(), read(file)));
-            } catch (IOException | RuntimeException e) {
-                var reason = e instanceof JsonProcessingException syntax
-                        ? syntax.getOriginalMessage()
-                        : Files.exists(file) ? e.getMessage() : "no such file";
+                rules.add(new Rule(
+                        new AddressKey(key, context.addressSyntax()),
+                        new AddressKey(key.toLowerCase(Locale.ROOT), context.addressSyntax()),
+                        schemas.computeIfAbsent(
+                                file, any -> new BodySchema(file, enforcesFormats, millis, context::warn)),
+                        context.ruleCounter(key),
+                        new AtomicBoolean()));
+            } catch (RuntimeException e) {
                 throw new IllegalArgumentException(
-                        "the schema " + file + " for " + setting.getKey() + " is not usable: " + reason, e);
+                        "the schema " + file + " for " + key + " is not usable: " + e.getMessage(), e);
             }
+        });
+        var keys = rules.stream().map(Rule::key).toList();
+        keys.forEach(key -> key.defect(keys).ifPresent(defect -> context.warn("the key " + key + " " + defect)));
+        if (keys.isEmpty()) {
+            context.warn("no property names a schema, so no message is checked");
         }
     }
 
-    private static Schema read(Path file) throws IOException {
-        var registry = SchemaRegistry.withDefaultDialect(
-                SpecificationVersion.DRAFT_2020_12,
-                builder -> builder.schemaLoader(loader -> loader.fetchRemoteResources()
-                        .allow(iri -> iri.toString().matches(LOCAL_LOCATION))));
-        var json = JSON.readTree(Files.readAllBytes(file));
-        if (!json.isObject() && !json.isBoolean()) {
-            throw new IllegalArgumentException("it is not a JSON object");
+    private static String take(
+            Map<String, String> settings, String key, String fallback, String regex, String allowed) {
+        var value = Objects.requireNonNullElse(settings.remove(key), fallback);
+        if (!value.matches(regex)) {
+            throw new IllegalArgumentException(key + " is " + value + "; allowed: " + allowed);
         }
-        var schema = registry.getSchema(SchemaLocation.of(file.toUri().toString()), json);
-        var mistakes = registry.getSchema(
-                        SchemaLocation.of(schema.getSchemaContext().getDialect().getId()))
-                .validate(json);
-        if (!mistakes.isEmpty()) {
-            throw new IllegalArgumentException(mistakes.get(0).toString());
-        }
-        schema.initializeValidators();
-        return schema;
+        return value;
     }
 
     @Override
     public void check(IncomingMessage message) throws MessageRejectedException {
         for (var rule : rules) {
-            if (rule.matches(message.destination())) {
-                var errors = rule.schema()
-                        .validate(
-                                parse(message.body()),
-                                OutputFormat.DEFAULT,
-                                (com.networknt.schema.ExecutionContext execution) ->
-                                        execution.executionConfig(config -> config.failFast(true)
-                                                .formatAssertionsEnabled(true)
-                                                .locale(Locale.ROOT)));
-                if (!errors.isEmpty()) {
-                    var place = errors.get(0).getInstanceLocation().toString();
-                    throw new MessageRejectedException((place.isEmpty() ? "" : place + ": ")
-                            + errors.get(0).getMessage());
-                }
+            if (rule.key().matches(message.destination())) {
+                rule.calls().accept(1);
+                rule.schema().validate(message.body());
                 return;
             }
         }
+        warnOfLetterCase(message.destination());
     }
 
-    private static JsonNode parse(byte[] body) throws MessageRejectedException {
-        try {
-            // Given bytes, the parser would also accept UTF-16.
-            var json = JSON.readTree(
-                    UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString());
-            if (json.isMissingNode()) {
-                throw new MessageRejectedException("the body is not JSON: it is empty");
+    /** The HTTP APIs find a queue in any letter case, so their users may not know how its address is spelled. */
+    private void warnOfLetterCase(String unchecked) {
+        var lowercase = unchecked.toLowerCase(Locale.ROOT);
+        for (var rule : rules) {
+            if (rule.lowercaseKey().matches(lowercase) && !rule.hasWarned().getAndSet(true)) {
+                log.accept("Messages to '" + unchecked + "' are not checked, because the key " + rule.key()
+                        + " differs in letter case");
             }
-            return json;
-        } catch (IOException e) {
-            throw new MessageRejectedException("the body is not JSON: "
-                    + (e instanceof JsonProcessingException syntax
-                            ? syntax.getOriginalMessage()
-                            : "it is not UTF-8 text"));
         }
     }
 }

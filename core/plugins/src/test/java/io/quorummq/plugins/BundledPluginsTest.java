@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.plugin.AddressSyntax;
 import io.quorummq.plugin.BrokerEvent;
 import io.quorummq.plugin.BrokerPlugin;
 import io.quorummq.plugin.IncomingMessage;
 import io.quorummq.plugin.MessageRejectedException;
-import io.quorummq.plugin.PluginContext;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -37,11 +37,11 @@ final class BundledPluginsTest {
     }
 
     private <P extends BrokerPlugin> P configured(P plugin, Map<String, String> settings) throws Exception {
-        plugin.configure(stub(PluginContext.class, Map.of("settings", settings, "home", home, "shard", 2)));
+        plugin.configure(new FakePluginContext(home, settings, AddressSyntax.DEFAULT));
         return plugin;
     }
 
-    private static IncomingMessage message(String destination, String body) {
+    static IncomingMessage message(String destination, String body) {
         return stub(IncomingMessage.class, Map.of("destination", destination, "body", body.getBytes(UTF_8)));
     }
 
@@ -86,7 +86,6 @@ final class BundledPluginsTest {
                 .hasMessageNotContaining("refused");
     }
 
-    /** Java reads from localhost like a file, but would use FTP for any other host. */
     @Test
     void fileUrlWithAHostIsNotRead() throws IOException {
         var other = Files.writeString(home.resolve("any.json"), "true").toUri().getRawPath();

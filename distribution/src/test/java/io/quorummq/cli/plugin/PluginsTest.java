@@ -272,6 +272,7 @@ final class PluginsTest {
                     .asString()
                     .contains("broker.xml line", "order.json", "no such file");
             Files.writeString(home.etc().resolve("order.json"), blocks.get(1));
+            assertThat(new InstanceValidator(home).report().toString()).doesNotContain("JsonSchemaPolicy");
             assertThat(BrokerConfiguration.read(home.brokerXml(), home.directory())
                             .artemis()
                             .getBrokerPlugins())
@@ -288,12 +289,32 @@ final class PluginsTest {
             var id = api.call("SendMessage", Map.of("queueName", "orders", "msgBody", "{\"id\": 7, \"quantity\": 1}"))
                     .text("msgId");
 
+            assertThat(cluster.metrics("n1"))
+                    .contains("quorummq_plugin_rule_calls_total{plugin=\"JsonSchemaPolicy\",rule=\"orders\"} 2");
             await().untilAsserted(
                             () -> assertThat(Files.readAllLines(home.directory().resolve("log/events-0.jsonl")))
                                     .filteredOn(line -> line.contains("MESSAGE_STORED"))
                                     .singleElement()
                                     .asString()
                                     .contains("\"queue\":\"orders\",\"messageId\":\"" + id + "\""));
+        }
+    }
+
+    @Test
+    void checkPrintsRepeatedKeysAndTheWarningsOfAPlugin() throws Exception {
+        try (var cluster = new ShardedCluster(directory, 1, 1)) {
+            var home = cluster.home("n1");
+            Files.writeString(home.etc().resolve("order.json"), "{\"requried\": []}");
+            configure(
+                    home,
+                    "<broker-plugin class-name='io.quorummq.plugins.JsonSchemaPolicy'>"
+                            + "<property key='orders' value='etc/order.json'/>".repeat(2) + "</broker-plugin>");
+
+            var check = new InstanceValidator(home);
+
+            assertThat(check.report().toString())
+                    .contains("the key 'orders' is repeated", "order.json line 1: the keyword \"requried\"");
+            assertThat(check.errors()).isEmpty();
         }
     }
 

@@ -57,31 +57,14 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <scope>runtime</scope>
-      <useTransitiveFiltering>true</useTransitiveFiltering>
       <excludes>
         <exclude>io.quorummq:load-tools</exclude>
-        <exclude>io.quorummq:plugins</exclude>
-        <exclude>com.fasterxml.jackson.datatype:jackson-datatype-jdk8</exclude>
-        <exclude>org.snakeyaml:snakeyaml-engine</exclude>
       </excludes>
-    </dependencySet>
-    <dependencySet>
-      <!-- The bundled plugins with their dependencies, and the libraries that only plugins use. They follow the operator's jars on the class path. -->
-      <outputDirectory>lib/plugins</outputDirectory>
-      <scope>runtime</scope>
-      <useTransitiveFiltering>true</useTransitiveFiltering>
-      <includes>
-        <include>io.quorummq:plugins</include>
-        <include>com.fasterxml.jackson.core:jackson-core</include>
-        <include>com.fasterxml.jackson.datatype:jackson-datatype-jdk8</include>
-        <include>org.snakeyaml:snakeyaml-engine</include>
-      </includes>
     </dependencySet>
     <dependencySet>
       <!-- The commands bench and torture, which the launcher keeps off the class path of a node. -->
       <outputDirectory>lib/tools</outputDirectory>
       <scope>runtime</scope>
-      <useTransitiveFiltering>true</useTransitiveFiltering>
       <includes>
         <include>io.quorummq:load-tools</include>
       </includes>

@@ -142,9 +142,9 @@ copy_installation() {
     mkdir -p "$release/installation/lib"
     cp -R "$installation/bin" "$installation/etc" "$release/installation"
     version=$(basename "$installation"/lib/distribution-*.jar .jar)
-    find "$installation/lib" -name "*-${version#distribution-}.jar" ! -path '*/lib/tools/*' -exec cp {} "$release/installation/lib" \;
-    [ "$level" -lt 5 ] || find "$installation/lib" -name '*.jar' -printf '%f\n' | grep -vF -- "-${version#distribution-}.jar" |
-        LC_ALL=C sort -u >"$release/libraries.txt"
+    cp "$installation"/lib/*-"${version#distribution-}".jar "$release/installation/lib"
+    [ "$level" -lt 5 ] || (cd "$installation/lib" && printf '%s\n' *.jar) | grep -vF -- "-${version#distribution-}.jar" |
+        LC_ALL=C sort >"$release/libraries.txt"
 }
 
 # Fills the cluster of these homes and packs what an operator would take along.
@@ -238,7 +238,7 @@ start empty
 java -cp "classes:$installation/lib/*:$installation/lib/tools/*" io.quorummq.upgrade.Session "$release/session.txt" empty \
     $((8080 + offset)) $((9090 + offset)) $QUORUMMQ_SECRET_ID $QUORUMMQ_SECRET_KEY
 stop
-java -cp "classes:$installation/lib/*:$installation/lib/plugins/*:$installation/lib/tools/*" io.quorummq.upgrade.PublicInterface >"$release/interface.txt"
+java -cp "classes:$installation/lib/*:$installation/lib/tools/*" io.quorummq.upgrade.PublicInterface >"$release/interface.txt"
 grep -o '[$]{quorummq[^}]*}' "$installation/etc/broker.xml" | sort -u >"$release/properties.txt"
 
 [ "$level" -ge 4 ] || set -- --raft-port "$raft_port"

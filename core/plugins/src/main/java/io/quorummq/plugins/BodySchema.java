@@ -108,8 +108,6 @@ final class BodySchema {
             throw new MessageRejectedException(TOO_EXPENSIVE + e.getMessage());
         } catch (StackOverflowError e) {
             throw new MessageRejectedException(TOO_EXPENSIVE + "a $ref or a pattern recurses too deeply");
-        } catch (NumberFormatException | ArithmeticException e) {
-            throw new MessageRejectedException("the exponent of a number is too large; allowed: up to 9 digits");
         }
     }
 }

@@ -11,7 +11,7 @@ record CorrectedFormat(Format original, Check check) implements Format {
     /** Far more than a valid host name or mail address has. */
     private static final int NAME_CHARACTERS_MAX = 1024;
 
-    private static final int REGEX_CHARACTERS_MAX = 16_384;
+    private static final int REGEX_WORK_MAX = 1 << 28;
     private static final Pattern TOP_LEVEL_DOMAIN =
             Pattern.compile("\\.\\p{L}([\\p{L}\\p{M}\\d-]{0,61}[\\p{L}\\p{M}\\d])?\\z");
     private static final Pattern BELOW_NANOSECONDS = Pattern.compile("(?<=\\.\\d{9})\\d+");
@@ -58,12 +58,16 @@ record CorrectedFormat(Format original, Check check) implements Format {
     }
 
     private static boolean isRegex(String value) {
-        if (value.length() > REGEX_CHARACTERS_MAX) {
+        // Compiling cannot be interrupted, and may read the whole text again for each of these.
+        var brackets = value.chars().filter(one -> one == '(' || one == '{').count();
+        var lengthMax = Math.min(ExactJson.TOKENS_MAX, REGEX_WORK_MAX / Math.max(1, brackets));
+        if (value.length() > lengthMax) {
             throw new CostExceededException("a value with the format regex has " + value.length()
-                    + " characters; allowed: " + REGEX_CHARACTERS_MAX);
+                    + " characters; allowed with " + brackets + " of ( and {: " + lengthMax);
         }
         try {
-            PatternSyntax.compile(value);
+            // An empty alternative keeps Java from building a search table for a literal, which takes quadratic time.
+            PatternSyntax.compile("|" + value);
             return true;
         } catch (RuntimeException e) {
             return false;

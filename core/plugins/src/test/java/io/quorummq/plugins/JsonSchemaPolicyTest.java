@@ -97,7 +97,11 @@ final class JsonSchemaPolicyTest {
             'multipleOf': 0.01                  ; 1e999999999           ; 1234567890123456.001
             'multipleOf': 3                     ; 9007199254740993      ; 3e-999999999
             'type': 'integer', 'maximum': 5     ; -1e999999999          ; 1e400
-            'exclusiveMinimum': 0               ; 1e-400                ; 1e99999999999
+            'exclusiveMinimum': 0               ; 1e-400                ; -1e99999999999
+            'required': ['a']                   ; {'a': 1e99999999999}  ; {'a': 1} 2
+            'exclusiveMinimum': 0, 'maximum': 1 ; 1.5E-99999999999      ; 0e+99999999999
+            'uniqueItems': true                 ; [100e2147483647, 1]   ; [0e99999999999, 0]
+            'format': 'regex'                   ; '(?i)a*'              ; '*a'
             'uniqueItems': true                 ; [1, '1', [1], [[]]]   ; [{'a': 1, 'b': 2}, {'b': 2, 'a': 1.0}]
             'enum': [{'a': 10}]                 ; {'a': 1e1}            ; {'a': 10.00000000000000001}
             'maxLength': 1e40, 'minLength': 1   ; 'a'                   ; ''
@@ -157,6 +161,7 @@ final class JsonSchemaPolicyTest {
             'pattern': '^(?=a)(\\\\w|\\\\s)*$'     ; ab ; 50000  ; valid
             'pattern': '.*a.*a.*b| $'              ; aa ; 1000   ; valid
             'format': 'email'                      ; a@ ; 200000 ; does not match
+            'format': 'regex'                      ; aa ; 300000 ; valid
             'format': 'utc-millisec'               ; 11 ; 100000 ; does not match
             """)
     void backtrackingTextGetsItsResult(String keyword, String unit, int times, String result) throws IOException {
@@ -173,6 +178,21 @@ final class JsonSchemaPolicyTest {
                         .mapToObj(i -> "'" + i + "': 0")
                         .collect(Collectors.joining(",", "{", "}"))))
                 .isEqualTo(VALID);
+    }
+
+    @Test
+    void regexThatCompilesInQuadraticTimeIsRejected() throws IOException {
+        configure("{'format': 'regex'}", "#");
+
+        assertThat(send("'" + "(?<=a)".repeat(100_000) + "'")).contains("too expensive");
+    }
+
+    @Test
+    void shortValuesTakeLessOfTheHeapLimit() throws IOException {
+        configure("true", "#");
+
+        assertThat(send("[" + "0,".repeat(ExactJson.TOKENS_MAX) + "0]")).isEqualTo(VALID);
+        assertThat(send("[" + "'',".repeat(ExactJson.TOKENS_MAX) + "0]")).contains("a quarter of the heap");
     }
 
     @Test

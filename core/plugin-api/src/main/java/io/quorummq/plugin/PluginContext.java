@@ -32,7 +32,7 @@ public interface PluginContext {
     LongConsumer counter(String name);
 
     /**
-     * Returns a function that counts the uses of a setting, for {@code quorummq plugins} and the metric
+     * Returns a function that counts the uses of a setting, for {@code quorummq plugins --rules} and the metric
      * {@code quorummq_plugin_rule_calls_total}. All instances on a node share the count.
      *
      * @throws IllegalArgumentException if the key is not among the {@link #settings()}

@@ -42,6 +42,9 @@ public final class PluginsCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON")
     private boolean isJson;
 
+    @Option(names = "--rules", description = "Also list the calls of each rule, such as a key of JsonSchemaPolicy")
+    private boolean listsRules;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -63,7 +66,7 @@ public final class PluginsCommand implements Callable<Integer> {
         }
     }
 
-    private static void print(PluginListing listing, PrintWriter out) {
+    private void print(PluginListing listing, PrintWriter out) {
         var rows = listing.nodes().stream()
                 .flatMap(node -> node.plugins().stream().map(plugin -> row(node.node(), plugin)))
                 .toList();
@@ -84,7 +87,9 @@ public final class PluginsCommand implements Callable<Integer> {
                     .lines(column -> column >= header.indexOf("CALLS"))
                     .forEach(out::println);
         }
-        printRules(listing, out);
+        if (listsRules) {
+            printRules(listing, out);
+        }
         for (var node : listing.nodes()) {
             if (node.plugins().isEmpty()) {
                 out.println(node.node() + ": " + (node.error().isEmpty() ? "no plugins" : node.error()));

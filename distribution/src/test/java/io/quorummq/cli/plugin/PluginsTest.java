@@ -10,6 +10,8 @@ import io.quorummq.cli.ShardedCluster;
 import io.quorummq.cli.plugin.Senders.Protocol;
 import io.quorummq.cli.plugin.Senders.Way;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.control.protocol.PluginListing.PluginEntry;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.thread.FutureExecutor;
@@ -289,6 +291,8 @@ final class PluginsTest {
             var id = api.call("SendMessage", Map.of("queueName", "orders", "msgBody", "{\"id\": 7, \"quantity\": 1}"))
                     .text("msgId");
 
+            assertThat(cluster.command("plugins").lines().skip(1)).allMatch(row -> row.split(" +", -1).length >= 11);
+            assertThat(cluster.command("plugins", "--rules")).containsPattern("JsonSchemaPolicy +orders +2");
             assertThat(cluster.metrics("n1"))
                     .contains("quorummq_plugin_rule_calls_total{plugin=\"JsonSchemaPolicy\",rule=\"orders\"} 2");
             await().untilAsserted(
@@ -298,6 +302,15 @@ final class PluginsTest {
                                     .asString()
                                     .contains("\"queue\":\"orders\",\"messageId\":\"" + id + "\""));
         }
+    }
+
+    @Test
+    void pluginOfAnOlderNodeHasNoRules() {
+        var entry = JsonCodec.parse("""
+                {"name": "A", "className": "A", "type": "policy", "version": "", "checksum": "", "settingsChecksum": "",
+                 "calls": 0, "rejections": 0, "errors": 0, "droppedEvents": 0, "seconds": 0}""", PluginEntry.class);
+
+        assertThat(entry.rules()).isEmpty();
     }
 
     @Test

@@ -54,11 +54,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- Micrometer needs it. As a dependency of load-tools, it would be put into lib/tools. -->
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -563,7 +558,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/quorummq</src>
-                  <includes>etc/*,lib/**/*.jar</includes>
+                  <includes>etc/*,lib/*.jar,lib/tools/*.jar</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/lib/quorummq</prefix>

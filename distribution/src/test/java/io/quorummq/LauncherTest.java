@@ -110,9 +110,11 @@ final class LauncherTest {
     @ValueSource(strings = {"run --home node", "run --home=node", "check --strict node", "config diff --home node"})
     void jarsOfTheInstanceFollowOursAndPrecedeThoseForPlugins(String command) throws Exception {
         write("node/lib/plugin.jar", "");
-        var replaceable = write("my app/lib/plugins/jackson-databind-2.jar", "");
+        var replaceable = write("my app/lib/jackson-databind-2.jar", "");
 
-        assertThat(launch(command.split(" ", -1))).contains("picocli-1.jar:node/lib/plugin.jar:" + replaceable);
+        assertThat(launch(command.split(" ", -1)))
+                .containsSubsequence("picocli-1.jar:node/lib/plugin.jar", ":" + replaceable)
+                .containsOnlyOnce(":" + replaceable);
     }
 
     @ParameterizedTest

@@ -26,6 +26,7 @@ final class LibraryLayoutIT {
             "jackson-databind",
             "jackson-datatype-jdk8",
             "json-schema-validator",
+            "plugins",
             "snakeyaml-engine");
     private static final Pattern REPLACEABLE_CLASS =
             Pattern.compile("com/fasterxml/jackson/(?!core)|com/networknt/|com/ethlo/|org/snakeyaml/");
@@ -36,16 +37,16 @@ final class LibraryLayoutIT {
         libraries.removeAll(ownJars());
 
         assertThat(artifacts(libraries.stream()))
-                .as("lib/ would shadow a plugin's copy of a new library: relocate it, or put it into lib/plugins")
-                .isSubsetOf(released())
-                .doesNotContainAnyElementsOf(REPLACEABLE);
+                .filteredOn(name -> !REPLACEABLE.contains(name))
+                .as(
+                        "a new library would shadow a plugin's copy: relocate it, or list it as replaceable here and in the launcher")
+                .isSubsetOf(released());
+        assertThat(LIB.resolveSibling("bin/quorummq")).content().contains(String.join(" | ", REPLACEABLE) + ")");
     }
 
     @Test
     void pluginsStillFindEveryReleasedLibrary() throws IOException {
-        var all = Stream.concat(jars(LIB, "*").stream(), jars(LIB.resolve("plugins"), "*").stream());
-
-        assertThat(artifacts(all)).containsAll(released());
+        assertThat(artifacts(jars(LIB, "*").stream())).containsAll(released());
     }
 
     @Test
@@ -102,7 +103,7 @@ final class LibraryLayoutIT {
     private static List<Path> ownJars() throws IOException {
         var own = new ArrayList<Path>();
         for (var jar : jars(LIB, "*")) {
-            if (OldRelease.isOurs(jar)) {
+            if (OldRelease.isOurs(jar) && !REPLACEABLE.containsAll(artifacts(Stream.of(jar)))) {
                 own.add(jar);
             }
         }

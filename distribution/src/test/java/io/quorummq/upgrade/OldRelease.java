@@ -69,7 +69,7 @@ public final class OldRelease {
     private static Path shippedLibrary(ReleaseFixtures release, String name) {
         var current = currentInstallation().directory();
         var pinned = "released-libraries-" + release;
-        return Stream.of(current.resolveSibling(pinned), current.resolve("lib"), current.resolve("lib/plugins"))
+        return Stream.of(current.resolveSibling(pinned), current.resolve("lib"))
                 .map(directory -> directory.resolve(name))
                 .filter(Files::exists)
                 .findFirst()

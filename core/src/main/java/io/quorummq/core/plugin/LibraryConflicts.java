@@ -18,15 +18,13 @@ public final class LibraryConflicts {
     static final String REMEDY =
             "move the plugin and all its libraries into a folder of their own, such as lib/my-plugin/";
 
-    private final Path bundled;
+    private final List<Path> replaceable;
     private final Map<String, Path> installedJarByClass = new HashMap<>();
 
-    private LibraryConflicts(Path bundled) throws IOException {
-        this.bundled = bundled;
-        for (var directory : List.of(Objects.requireNonNull(bundled.getParent()), bundled)) {
-            for (var jar : PluginFolders.jarsIn(directory)) {
-                classesIn(jar).forEach(name -> installedJarByClass.putIfAbsent(name, jar));
-            }
+    private LibraryConflicts(List<Path> replaceable) throws IOException {
+        this.replaceable = replaceable;
+        for (var jar : PluginFolders.jarsIn(replaceable.get(0).resolveSibling(""))) {
+            classesIn(jar).forEach(name -> installedJarByClass.putIfAbsent(name, jar));
         }
     }
 
@@ -35,10 +33,11 @@ public final class LibraryConflicts {
         var lib = home.resolve("lib");
         try {
             var jars = PluginFolders.jarsIn(lib);
-            if (jars.isEmpty()) {
+            var replaceable = PluginFolders.replaceableJars();
+            if (jars.isEmpty() || replaceable.isEmpty()) {
                 return List.of();
             }
-            var installation = new LibraryConflicts(PluginFolders.bundled());
+            var installation = new LibraryConflicts(replaceable);
             var conflicts = new ArrayList<String>();
             for (var jar : jars) {
                 for (var installed : installation.overlapping(jar)) {
@@ -62,7 +61,7 @@ public final class LibraryConflicts {
     }
 
     private String describe(Path jar, Path installed) {
-        var conflict = installed.startsWith(bundled)
+        var conflict = replaceable.contains(installed)
                 ? "%s: replaces the installation's %s for all plugins directly in lib/; if one needs the installation's version, %s"
                 : "%s: its classes that are also in the installation's %s are ignored; if a plugin needs them, %s";
         return conflict.formatted(jar, installed.getFileName(), REMEDY);

@@ -38,8 +38,7 @@ final class PluginClassLoader extends URLClassLoader {
         this.seesArtemis = seesArtemis;
     }
 
-    static PluginClassLoader of(Path folder, boolean seesArtemis) throws IOException {
-        var jars = PluginFolders.jarsIn(folder);
+    static PluginClassLoader of(Path folder, List<Path> jars, boolean seesArtemis) throws IOException {
         var urls = new URL[jars.size()];
         for (var i = 0; i < urls.length; i++) {
             urls[i] = jars.get(i).toUri().toURL();

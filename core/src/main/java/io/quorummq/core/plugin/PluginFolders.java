@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,8 +82,11 @@ public final class PluginFolders implements AutoCloseable {
     private List<PluginClassLoader> open(Kind kind) {
         var opened = new ArrayList<PluginClassLoader>();
         try {
-            for (var folder : kind == Kind.BUNDLED ? List.of(bundled()) : list(lib, Files::isDirectory)) {
-                opened.add(PluginClassLoader.of(folder, kind == Kind.EXTENSION));
+            if (kind == Kind.BUNDLED) {
+                return openBundled();
+            }
+            for (var folder : list(lib, Files::isDirectory)) {
+                opened.add(PluginClassLoader.of(folder, jarsIn(folder), kind == Kind.EXTENSION));
             }
         } catch (IOException e) {
             throw new ConfigurationException("cannot read the plugins in " + lib + ": " + FileFailure.text(e), e);
@@ -90,9 +94,23 @@ public final class PluginFolders implements AutoCloseable {
         return opened;
     }
 
-    /** Returns the installation's {@code lib/plugins}. An embedded broker has none, and finds those jars on its class path. */
-    static Path bundled() throws IOException {
-        return PluginOrigin.sourceOf(PluginFolders.class).resolveSibling("plugins");
+    private static List<PluginClassLoader> openBundled() throws IOException {
+        var jars = new ArrayList<>(replaceableJars());
+        if (jars.isEmpty()) {
+            return List.of();
+        }
+        var installed = jars.get(0).resolveSibling("");
+        jars.addAll(list(installed, jar -> jar.getFileName().toString().startsWith("jackson-core-")));
+        // The launcher's order depends on the locale, and the plugins' checksum must not.
+        return List.of(PluginClassLoader.of(installed, jars.stream().sorted().toList(), false));
+    }
+
+    /** Returns the installation's jars that the launcher has put after the operator's. An embedded broker has none. */
+    static List<Path> replaceableJars() {
+        var jars = System.getProperty("quorummq.replaceable");
+        return jars == null
+                ? List.of()
+                : Stream.of(jars.split(":", -1)).map(Path::of).toList();
     }
 
     static List<Path> jarsIn(Path directory) throws IOException {

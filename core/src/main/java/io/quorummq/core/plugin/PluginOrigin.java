@@ -64,7 +64,7 @@ public record PluginOrigin(String version, String checksum) {
         }
     }
 
-    static Path sourceOf(Class<?> plugin) throws IOException {
+    private static Path sourceOf(Class<?> plugin) throws IOException {
         var location = plugin.getProtectionDomain().getCodeSource().getLocation();
         try {
             return Path.of(location.toURI());

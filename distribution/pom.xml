@@ -201,6 +201,19 @@
     </dependency>
     <dependency>
       <groupId>io.quorummq.clients</groupId>
+      <artifactId>published</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.quorummq.clients</groupId>
       <artifactId>spring-boot</artifactId>
       <version>1</version>
       <type>pom</type>

@@ -105,7 +105,7 @@ public final class OldRelease {
         return release.file("installation");
     }
 
-    private static boolean isOurs(Path jar) throws IOException {
+    static boolean isOurs(Path jar) throws IOException {
         try (var file = new JarFile(jar.toFile())) {
             return file.stream().anyMatch(entry -> entry.getName().startsWith(OWN_CLASSES));
         }

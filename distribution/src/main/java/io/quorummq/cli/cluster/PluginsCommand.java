@@ -15,6 +15,7 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.PluginListing;
 import io.quorummq.control.protocol.PluginListing.PluginEntry;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -41,6 +42,9 @@ public final class PluginsCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON")
     private boolean isJson;
 
+    @Option(names = "--rules", description = "Also list the calls of each rule, such as a key of JsonSchemaPolicy")
+    private boolean listsRules;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -62,7 +66,7 @@ public final class PluginsCommand implements Callable<Integer> {
         }
     }
 
-    private static void print(PluginListing listing, PrintWriter out) {
+    private void print(PluginListing listing, PrintWriter out) {
         var rows = listing.nodes().stream()
                 .flatMap(node -> node.plugins().stream().map(plugin -> row(node.node(), plugin)))
                 .toList();
@@ -83,6 +87,9 @@ public final class PluginsCommand implements Callable<Integer> {
                     .lines(column -> column >= header.indexOf("CALLS"))
                     .forEach(out::println);
         }
+        if (listsRules) {
+            printRules(listing, out);
+        }
         for (var node : listing.nodes()) {
             if (node.plugins().isEmpty()) {
                 out.println(node.node() + ": " + (node.error().isEmpty() ? "no plugins" : node.error()));
@@ -90,6 +97,24 @@ public final class PluginsCommand implements Callable<Integer> {
         }
         if (listing.hasDifferences()) {
             out.println("warning: the nodes differ in their plugins, or in the order or settings of their policies");
+        }
+    }
+
+    private static void printRules(PluginListing listing, PrintWriter out) {
+        var header = List.of("NODE", "PLUGIN", "RULE", "CALLS");
+        var rows = new ArrayList<>(List.of(header));
+        for (var node : listing.nodes()) {
+            for (var plugin : node.plugins()) {
+                plugin.rules()
+                        .forEach(rule ->
+                                rows.add(List.of(node.node(), plugin.name(), rule.key(), Long.toString(rule.calls()))));
+            }
+        }
+        if (rows.size() > 1) {
+            out.println();
+            new TextTable(rows)
+                    .lines(column -> column == header.indexOf("CALLS"))
+                    .forEach(out::println);
         }
     }
 

@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.login;
 
 import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.core.plugin.ExtensionProxy;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 import javax.security.auth.spi.LoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.LDAPLoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.OIDCLoginModule;
@@ -18,14 +20,9 @@ final class ModuleFactory {
     private final LoginFiles files = new LoginFiles();
     private @Nullable OidcProvider provider;
 
-    /**
-     * Creates the factory.
-     *
-     * @throws ConfigurationException if the class of the module cannot be loaded
-     */
-    ModuleFactory(LoginModuleEntry module, InstantSource clock) {
+    ModuleFactory(LoginModuleEntry module, Class<? extends LoginModule> type, InstantSource clock) {
         this.module = module;
-        this.type = JaasDomains.classOf(module);
+        this.type = type;
         this.clock = clock;
     }
 
@@ -38,9 +35,9 @@ final class ModuleFactory {
     }
 
     /** Returns a module for one login. Four of Artemis' modules are replaced with corrected ones. */
-    LoginModule create(LoginRequest request) throws ReflectiveOperationException {
+    LoginModule create(LoginRequest request, BooleanSupplier rejectsForeignIssuer) throws ReflectiveOperationException {
         if (type.equals(OIDCLoginModule.class)) {
-            return new TokenLoginModule(provider(), request);
+            return new TokenLoginModule(provider(), request, rejectsForeignIssuer);
         }
         if (type.equals(LDAPLoginModule.class)) {
             return new LdapLoginModule();
@@ -50,7 +47,7 @@ final class ModuleFactory {
         }
         return type.equals(TextFileCertificateLoginModule.class)
                 ? files.certificateModule()
-                : type.getConstructor().newInstance();
+                : ExtensionProxy.create(type, LoginModule.class);
     }
 
     /** An invalid option fails the logins, rather than the start of the node. */

@@ -8,6 +8,7 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.request.RequestRouter;
+import io.quorummq.rest.transport.ConnectionLogin;
 import io.quorummq.rest.transport.HttpsTls;
 import io.quorummq.rest.transport.RestSettings;
 import java.net.InetSocketAddress;
@@ -154,7 +155,7 @@ public final class RestApi {
         // Check the connection itself, because a client can claim any scheme in the request line.
         var isTls = connection.getConnection().getEndPoint().isSecure();
         var login = authenticator.authenticate(
-                request.getHeaders(), client.getAddress(), isTls, HttpsTls.clientCertificates(request));
+                request.getHeaders(), client.getAddress(), isTls, HttpsTls.clientCertificates(request), ConnectionLogin.of(connection));
         return login.isDone() ? login : login.whenCompleteAsync((account, failure) -> {}, request.getContext());
     }
 

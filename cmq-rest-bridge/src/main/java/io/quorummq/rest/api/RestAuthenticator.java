@@ -7,6 +7,7 @@ import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
+import io.quorummq.rest.transport.ConnectionLogin;
 import io.quorummq.rest.transport.HttpLogins;
 import io.quorummq.rest.transport.LoginThrottle;
 import java.net.InetAddress;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpFields;
 
 /** Authenticates the requests of the REST API with a built-in credential or an external login. */
@@ -57,7 +59,11 @@ final class RestAuthenticator {
      * the future. An external login that is not cached, and a login that waits for its turn, complete later, on a thread that must not be blocked.
      */
     CompletableFuture<String> authenticate(
-            HttpFields headers, InetAddress client, boolean isTls, List<X509Certificate> certificates) {
+            HttpFields headers,
+            InetAddress client,
+            boolean isTls,
+            List<X509Certificate> certificates,
+            ConnectionLogin connection) {
         // These checks come first, so that no browser asks for a key that would then be exposed.
         CrossSiteGuard.check(headers);
         if (!isTls && !allowsPlaintext && !client.isLoopbackAddress()) {
@@ -67,14 +73,26 @@ final class RestAuthenticator {
         var login = HttpLogins.read(headers, certificates).orElseThrow(RestAuthenticator::loginRequired);
         var name = login.user();
         var password = Objects.requireNonNullElse(login.password(), "");
-        if (credentials.externalLogins().handles(login)) {
-            return name == null ? verifyWithoutName(login, client) : verifyExternal(login, name, password, client);
-        }
+        var isExternal = credentials.externalLogins().handles(login);
         if (name == null) {
-            throw loginRequired();
+            if (!isExternal) {
+                throw loginRequired();
+            }
+            return verifyWithoutName(login, client);
         }
-        var user = name.substring(0, Math.min(name.length(), USER_CHARACTERS_MAX));
-        return turnOf(failedLogins, user, password, client).thenApply(turn -> verify(user, password, client));
+        var user = isExternal
+                ? HttpLogins.throttledName(name)
+                : name.substring(0, Math.min(name.length(), USER_CHARACTERS_MAX));
+        Supplier<CompletableFuture<Void>> turn = connection.begin(name, password)
+                ? () -> CompletableFuture.completedFuture(null)
+                : () -> turnOf(isExternal ? failedExternalLogins : failedLogins, user, password, client);
+        var verified = isExternal
+                ? verifyExternal(login, user, password, client, turn)
+                : turn.get().thenApply(reached -> verify(user, password, client));
+        return verified.thenApply(account -> {
+            connection.succeeded(name, password);
+            return account;
+        });
     }
 
     /** The error does not reveal whether the user exists; the log does. */
@@ -95,13 +113,15 @@ final class RestAuthenticator {
     }
 
     private CompletableFuture<String> verifyExternal(
-            LoginRequest login, String user, String password, InetAddress client) {
-        var counted = HttpLogins.throttledName(user);
-        return turnOf(failedExternalLogins, counted, password, client)
-                .thenCompose(turn -> logIn(login, client))
+            LoginRequest login,
+            String counted,
+            String password,
+            InetAddress client,
+            Supplier<CompletableFuture<Void>> turn) {
+        return turn.get()
+                .thenCompose(reached -> logIn(login, client))
                 // Guesses that were sent at the same time have all had their first turn at once.
-                .thenCompose(result ->
-                        turnOf(failedExternalLogins, counted, password, client).thenApply(turn -> result))
+                .thenCompose(result -> turn.get().thenApply(reached -> result))
                 .thenApply(result -> {
                     if (result instanceof LoginResult.Accepted accepted) {
                         failedExternalLogins.succeeded(client, counted, password);

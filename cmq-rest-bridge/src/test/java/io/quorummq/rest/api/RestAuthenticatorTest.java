@@ -3,11 +3,13 @@ package io.quorummq.rest.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.http.FakeDirectory;
+import io.quorummq.rest.transport.ConnectionLogin;
 import io.quorummq.rest.transport.LoginThrottle;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpFields;
@@ -96,6 +99,31 @@ final class RestAuthenticatorTest {
         assertThat(login("shop:older", HERE)).isEqualTo("shop");
         assertThat(login("alice:wonder", HERE)).isEqualTo(FakeDirectory.ALICE.account());
         assertThat(delays).hasSize(2 * 10);
+    }
+
+    @Test
+    void floodOfGuessesLeavesAConnectionWithAShortKeyAloneUntilItTriesAnother() {
+        enableExternalLogins();
+        for (var valid : List.of("shop:older", "alice:wonder")) {
+            var connection = new ConnectionLogin();
+            Consumer<String> request = login -> authenticator
+                    .authenticate(
+                            HttpFields.build().put("Authorization", basic(login)),
+                            address(HERE),
+                            true,
+                            List.of(),
+                            connection)
+                    .join();
+            request.accept(valid);
+
+            IntStream.range(0, 200).forEach(i -> login(valid + i, HERE));
+
+            assertThat(login(valid, HERE)).isEqualTo("TOO_MANY_FAILED_LOGINS");
+            request.accept(valid);
+            request.accept(valid);
+            assertThatThrownBy(() -> request.accept(valid + "x")).isInstanceOf(Problem.class);
+            assertThatThrownBy(() -> request.accept(valid)).isInstanceOf(Problem.class);
+        }
     }
 
     @Test
@@ -197,7 +225,8 @@ final class RestAuthenticatorTest {
     private CompletableFuture<String> start(String authorization, String client, boolean isTls) {
         var headers = HttpFields.build().put("Authorization", authorization);
         return CompletableFuture.completedFuture(headers)
-                .thenCompose(same -> authenticator.authenticate(same, address(client), isTls, List.of()))
+                .thenCompose(same ->
+                        authenticator.authenticate(same, address(client), isTls, List.of(), new ConnectionLogin()))
                 .exceptionally(failure ->
                         ((Problem) FutureFailure.cause(failure)).type().name());
     }

@@ -2,6 +2,7 @@
 package io.quorummq.admin.console;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.rest.transport.ConnectionLogin;
 import io.quorummq.rest.transport.HttpLogins;
 import io.quorummq.rest.transport.HttpsTls;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,8 @@ public record BasicAuthAuthenticator(ConsoleAuthenticator logins) {
         }
         var login = HttpLogins.read(request.getHeaders(), HttpsTls.clientCertificates(request))
                 .orElseThrow(BasicAuthAuthenticator::authenticationRequired);
-        return logins.authenticate(login, site.client().getHostAddress())
+        return logins.authenticate(
+                        login, site.client().getHostAddress(), ConnectionLogin.of(request.getConnectionMetaData()))
                 .whenCompleteAsync((user, failure) -> {}, request.getContext());
     }
 

@@ -10,6 +10,7 @@ import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.rest.transport.ConnectionLogin;
 import io.quorummq.rest.transport.HttpLogins;
 import io.quorummq.rest.transport.LoginThrottle;
 import io.quorummq.rest.transport.RecentLogins;
@@ -72,12 +73,12 @@ public final class ConsoleAuthenticator {
         var token = HexFormat.of().formatHex(bytes);
         var end = clock.instant().plus(lifetime);
         if (!credentials.externalLogins().handles(login)) {
-            var key = verifyPassword(userOf(login), passwordOf(login), address);
+            var key = verifyPassword(userOf(login), passwordOf(login), address, false);
             return begin(ConsoleSession.of(token, userOf(login), key, end), address)
                     .thenApply(begun -> token);
         }
         var sealed = SealedLogin.of(login, random);
-        return verifyExternal(login, address)
+        return verifyExternal(login, address, false)
                 .thenComposeAsync(
                         user -> begin(ConsoleSession.ofExternal(token, user.secretId(), sealed, end), address), threads)
                 .thenApply(begun -> new SessionCookie(token, sealed.text()).value());
@@ -92,11 +93,19 @@ public final class ConsoleAuthenticator {
      * Verifies the login without starting a session. A {@link ConsoleException} is thrown or fails the future, which may
      * complete on a thread that must not be blocked.
      */
-    CompletableFuture<Credential> authenticate(LoginRequest login, String address) {
+    CompletableFuture<Credential> authenticate(LoginRequest login, String address, ConnectionLogin connection) {
+        var isRepeated = connection.begin(userOf(login), passwordOf(login));
+        return verify(login, address, isRepeated).thenApply(user -> {
+            connection.succeeded(userOf(login), passwordOf(login));
+            return user;
+        });
+    }
+
+    private CompletableFuture<Credential> verify(LoginRequest login, String address, boolean isRepeated) {
         if (credentials.externalLogins().handles(login)) {
-            return verifyExternal(login, address);
+            return verifyExternal(login, address, isRepeated);
         }
-        verifyPassword(userOf(login), passwordOf(login), address);
+        verifyPassword(userOf(login), passwordOf(login), address, isRepeated);
         return CompletableFuture.completedFuture(
                 credentials.find(userOf(login)).orElseThrow(ConsoleAuthenticator::invalidLogin));
     }
@@ -110,10 +119,10 @@ public final class ConsoleAuthenticator {
     }
 
     /** A token or a certificate without a user name cannot be guessed, and is not throttled. */
-    private CompletableFuture<Credential> verifyExternal(LoginRequest login, String address) {
+    private CompletableFuture<Credential> verifyExternal(LoginRequest login, String address, boolean isRepeated) {
         var fingerprint = RecentLogins.fingerprint(address, userOf(login), passwordOf(login));
         var counted = Optional.ofNullable(login.user())
-                .filter(name -> !recent.exempts(address, userOf(login), passwordOf(login)))
+                .filter(name -> !isRepeated && !recent.exempts(address, userOf(login), passwordOf(login)))
                 .map(HttpLogins::throttledName);
         if (counted.isPresent() && !throttle.allows(address, counted.get())) {
             throw tooManyAttempts(counted.get(), address);
@@ -150,10 +159,10 @@ public final class ConsoleAuthenticator {
      * Returns the stored key that matches the password. The error sent to the client does not reveal whether the user
      * exists; the log entry does.
      */
-    private String verifyPassword(String user, String password, String address) {
+    private String verifyPassword(String user, String password, String address, boolean isRepeated) {
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
         var fingerprint = RecentLogins.fingerprint(address, user, password);
-        var isCounted = !recent.exempts(address, user, password);
+        var isCounted = !isRepeated && !recent.exempts(address, user, password);
         var isThrottled = isCounted && !throttle.allows(address, LineSanitizer.of(user, USER_CHARACTERS_MAX));
         if (isThrottled && (keys.isEmpty() || !throttle.allowsExisting(address, user))) {
             throw tooManyAttempts(user, address);

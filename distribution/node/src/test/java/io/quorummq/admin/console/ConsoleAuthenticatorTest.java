@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.rest.transport.ConnectionLogin;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,7 +55,8 @@ final class ConsoleAuthenticatorTest {
 
     private int status(String user, String key, String address) {
         try {
-            logins.authenticate(LoginRequest.ofPassword(user, key), address).join();
+            logins.authenticate(LoginRequest.ofPassword(user, key), address, new ConnectionLogin())
+                    .join();
             return 200;
         } catch (ConsoleException e) {
             return e.status();

@@ -68,6 +68,9 @@ public interface FeatureLevel {
     /** The level at which the paging directory of a drained address gives up its address file. */
     int DRAINED_PAGES = 5;
 
+    /** The level at which a credential may have address roles, which restrict it even without security settings. */
+    int ADDRESS_ROLES = 6;
+
     /** The level at which every node decodes all AMQP descriptors, so that annotations and properties may have them. */
     int AMQP_DESCRIPTORS = 6;
 

@@ -10,15 +10,29 @@ import { figures } from "../parts/table.js";
 import { useQuery } from "../query.js";
 import { isSharded } from "../shards.js";
 
-const withCommas = (roles = "") =>
-  roles
+const SEND = "quorummq-send:";
+const CONSUME = "quorummq-consume:";
+
+const withPrefix = (prefix, text = "") =>
+  text
     .split(/[\s,]+/)
     .filter(Boolean)
-    .join();
+    .map((word) => prefix + word);
 
-function rolesField(roles) {
-  return html`<${Field} label="Roles" name="roles" initial=${roles.join(", ")}
-    hint="Comma-separated role names from broker.xml. quorummq-admin has all permissions." />`;
+const rolesIn = ({ send, consume, roles }) =>
+  [...withPrefix(SEND, send), ...withPrefix(CONSUME, consume), ...withPrefix("", roles)].join();
+
+function roleFields(roles) {
+  const addresses = (prefix) =>
+    roles.filter((role) => role.startsWith(prefix)).map((role) => role.slice(prefix.length));
+  const others = roles.filter((role) => !role.startsWith(SEND) && !role.startsWith(CONSUME));
+  return html`
+    <${Field} label="May send to" name="send" initial=${addresses(SEND).join(", ")}
+      hint="Comma-separated queues, topics or patterns, such as orders." />
+    <${Field} label="May consume from" name="consume" initial=${addresses(CONSUME).join(", ")}
+      hint="For example billing.#, where # stands for any number of words and * for one." />
+    <${Field} label="Roles" name="roles" initial=${others.join(", ")}
+      hint="Comma-separated role names from broker.xml. quorummq-admin has all permissions and manages users." />`;
 }
 
 function askToAdd(hasPermissions) {
@@ -28,9 +42,10 @@ function askToAdd(hasPermissions) {
     body: html`
       <${Field} label="Name" name="user" placeholder="generated if empty"
         hint="Only names that begin with AKID can sign HTTP requests." />
-      ${hasPermissions && rolesField([])}`,
+      ${roleFields([])}
+      <p>If all three are empty, the user has ${hasPermissions ? "no permissions" : "full access"}.</p>`,
     perform: async (values) => {
-      const { user, key } = await call("AddUser", { user: values.user, roles: withCommas(values.roles) });
+      const { user, key } = await call("AddUser", { user: values.user, roles: rolesIn(values) });
       const facts = { User: html`<code>${user}</code>`, Key: html`<code>${key}</code>` };
       openDialog({
         title: "Copy the key now",
@@ -44,9 +59,8 @@ function askForRoles({ user, roles }) {
   openDialog({
     title: `Roles of ${user}`,
     submit: "Save",
-    body: html`${rolesField(roles)}<p>A user without roles has no permissions. Removing a role closes the user's connections.</p>`,
-    perform: (values) =>
-      call("SetRoles", { user, roles: withCommas(values.roles) }).then(() => `Saved the roles of ${user}.`),
+    body: html`${roleFields(roles)}<p>Removing an address or a role closes the user's connections.</p>`,
+    perform: (values) => call("SetRoles", { user, roles: rolesIn(values) }).then(() => `Saved the roles of ${user}.`),
   });
 }
 
@@ -73,8 +87,8 @@ function askToRemove({ user }) {
 }
 
 function rolesOf({ roles, unlimited }) {
-  const without = unlimited ? badge("no roles: unrestricted access", "warn") : "none";
-  return roles.length === 0 ? without : html`<div class="row">${roles.map((role) => badge(role))}</div>`;
+  const badges = [...roles.map((role) => badge(role)), ...(unlimited ? [badge("full access", "warn")] : [])];
+  return badges.length === 0 ? "none" : html`<div class="row">${badges}</div>`;
 }
 
 /** Filters and paginates in the browser, because all credentials are in one small file that is returned whole. */
@@ -91,7 +105,7 @@ export function Users({ session, tenant, cluster }) {
   const showsNear = isSharded(cluster.data) || data?.userList.some((row) => row.near);
   const buttons = (row) => html`
     <div class="row end">
-      ${data.hasPermissions && html`<button onClick=${() => askForRoles(row)}>Roles…</button>`}
+      <button onClick=${() => askForRoles(row)}>Roles…</button>
       ${showsNear && html`<button onClick=${() => askForNear(row)}>Near…</button>`}
       <button class="danger" disabled=${row.user === session.user} onClick=${() => askToRemove(row)}>Remove…</button>
     </div>`;
@@ -104,7 +118,7 @@ export function Users({ session, tenant, cluster }) {
   ];
   const about =
     data?.hasPermissions === false
-      ? "broker.xml has no <security-settings>, so every user has unrestricted access."
+      ? "broker.xml has no <security-settings>, so a user has full access unless it is restricted to some addresses."
       : "Credentials are valid for all protocols. broker.xml defines the permissions of each role.";
   return html`
     <${Heading} title="Users" about=${about}>

@@ -5,8 +5,6 @@ import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
-import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -14,16 +12,6 @@ import java.util.Set;
  * never invalidates a key that is currently valid.
  */
 record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, String caller) {
-
-    private static final List<String> UNLIMITED = List.of(Credential.ADMINISTRATOR);
-
-    /**
-     * Returns a user's effective roles. A user who was never assigned roles has the same permissions as an
-     * administrator.
-     */
-    private static List<String> rolesOf(User user) {
-        return Objects.requireNonNullElse(user.roles(), UNLIMITED);
-    }
 
     void planChanges(Definition user) {
         var wanted = new Credential(
@@ -49,8 +37,9 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
                     "secretKey (the previous key stays valid)",
                     new CredentialChange(null, false, wanted.secretKey()));
         }
-        var roles = rolesOf(User.of(wanted));
-        if (user.has("roles") && !rolesOf(found).equals(roles) && storesRoles(wanted)) {
+        var roles = User.of(wanted).roles();
+        if (roles != null && !roles.equals(found.roles())) {
+            Credential.requireAssignable(roles, users.enforcesRoles());
             if (user.name().equals(caller)
                     && !wanted.isUnlimited()
                     && users.registry().isRemote()) {
@@ -69,12 +58,13 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
     }
 
     private void add(Definition user, Credential wanted) {
+        Credential.requireAssignable(wanted.roles(), users.enforcesRoles());
         var older = wanted.olderKey();
         var first = new Credential(
                 user.name(),
                 older == null ? wanted.secretKey() : older,
                 null,
-                storesRoles(wanted) ? wanted.roles() : null,
+                wanted.roles(),
                 wanted.tenant(),
                 wanted.target());
         var generated = users.registry().isRemote()
@@ -83,7 +73,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
         plan.add(
                 ImportPhase.NEW_USERS,
                 "create " + user
-                        + (wanted.roles() == null && storesRoles(wanted) ? " without roles or permissions" : "")
+                        + (wanted.roles() == null && users.enforcesRoles() ? " without roles or permissions" : "")
                         + (user.has("secretKey") ? "" : generated),
                 () -> {
                     users.registry().add(first);
@@ -108,16 +98,5 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
                         () -> users.registry().remove(id));
             }
         }
-    }
-
-    /**
-     * Returns whether the cluster enforces roles. Fails for a restricted user if it does not, because every user then
-     * has all permissions.
-     */
-    private boolean storesRoles(Credential wanted) {
-        if (!users.enforcesRoles() && !wanted.isUnlimited()) {
-            throw CredentialException.noPermissions();
-        }
-        return users.enforcesRoles();
     }
 }

@@ -21,7 +21,7 @@ public interface UserRegistry {
         return false;
     }
 
-    /** Returns whether there are {@code <security-settings>}, without which roles have no effect. */
+    /** Returns whether there are {@code <security-settings>}, without which only built-in roles have an effect. */
     boolean enforcesRoles();
 
     void add(Credential added);

@@ -1,13 +1,66 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
+import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.thread.FutureFailure;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
-/** The access of one administrator's request to the cluster. */
-record AdminAccess(Administration cluster, Credential caller, boolean allowsConfiguration) {
+/** The access of one request to the cluster. Each method that reaches the cluster first checks the caller. */
+final class AdminAccess {
+    private final @Nullable Administration administration;
+    private final Credential caller;
+    private final Administrators administrators;
+    private final boolean allowsConfiguration;
+
+    AdminAccess(
+            @Nullable Administration administration,
+            Credential caller,
+            Administrators administrators,
+            boolean allowsConfiguration) {
+        this.administration = administration;
+        this.caller = caller;
+        this.administrators = administrators;
+        this.allowsConfiguration = allowsConfiguration;
+    }
+
+    Credential caller() {
+        return caller;
+    }
+
+    Administration cluster() {
+        return clusterIf(administrators.include(caller));
+    }
+
+    /** Returns the status, which the console also shows to every credential with full access. */
+    CompletionStage<Map<String, Object>> status() {
+        return clusterIf(caller.hasFullAccess()).status();
+    }
+
+    private Administration clusterIf(boolean isAllowed) {
+        if (!isAllowed) {
+            throw ProblemType.PERMISSION_DENIED.because(Administrators.denial("This request", caller));
+        }
+        if (administration == null) {
+            throw ProblemType.UNAVAILABLE.because("This server is not a node of a cluster");
+        }
+        return administration;
+    }
+
+    /** Gives the role to a caller who administers without it, and would be locked out once the other user has it. */
+    CompletionStage<?> keepAccessBeside(Credential other) {
+        if (Administrators.BY_ROLE.include(caller) || !Administrators.BY_ROLE.include(other)) {
+            return CompletableFuture.completedStage(caller);
+        }
+        var change = new Administration.UserChange(List.of(Credential.ADMINISTRATOR), false, null, null, false);
+        return cluster().changeUser(caller.secretId(), change, author());
+    }
 
     /** Names the caller in the audit log. */
     String author() {
@@ -16,6 +69,7 @@ record AdminAccess(Administration cluster, Credential caller, boolean allowsConf
 
     /** Returns the cluster for a request that reads or changes the live settings, if the operator allows that. */
     Administration configuration() {
+        var cluster = cluster();
         if (!allowsConfiguration) {
             throw ProblemType.CONFIGURATION_DISABLED.because("This node does not serve its configuration through the"
                     + " REST API. Set 'rest-allow-configuration' of CmqBridge in its broker.xml, and restart it.");

@@ -15,7 +15,7 @@ public interface Administration {
 
     CompletionStage<List<Credential>> users();
 
-    /** Returns whether there are {@code <security-settings>}, without which roles have no effect. */
+    /** Returns whether there are {@code <security-settings>}, without which only built-in roles have an effect. */
     boolean enforcesRoles();
 
     CompletionStage<?> addUser(Credential user, String by);

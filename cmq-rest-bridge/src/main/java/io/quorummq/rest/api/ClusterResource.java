@@ -44,8 +44,7 @@ public final class ClusterResource {
     @Path("cluster")
     public CompletionStage<Response> getCluster(ContainerRequestContext context) {
         return RestCall.ofCluster(context)
-                .administer(access ->
-                        access.cluster().status().thenApply(status -> RestCall.json(HttpStatus.OK_200, status)));
+                .administer(access -> access.status().thenApply(status -> RestCall.json(HttpStatus.OK_200, status)));
     }
 
     @GET

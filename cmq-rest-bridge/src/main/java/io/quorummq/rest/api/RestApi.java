@@ -3,7 +3,6 @@ package io.quorummq.rest.api;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Reply;
@@ -83,15 +82,8 @@ public final class RestApi {
     private AdminAccess accessOf(String account) {
         var caller = credentials
                 .findAccount(account)
-                .filter(Credential::isAdministrator)
-                .orElseThrow(() -> ProblemType.PERMISSION_DENIED.because(
-                        "This request requires a credential of the tenant default with the role "
-                                + Credential.ADMINISTRATOR));
-        var cluster = administration;
-        if (cluster == null) {
-            throw ProblemType.UNAVAILABLE.because("This server is not a node of a cluster");
-        }
-        return new AdminAccess(cluster, caller, allowsConfiguration);
+                .orElseThrow(() -> ProblemType.PERMISSION_DENIED.because("The credential has been removed"));
+        return new AdminAccess(administration, caller, credentials.administrators(), allowsConfiguration);
     }
 
     /** Returns whether the request is addressed to this API. */
@@ -155,7 +147,11 @@ public final class RestApi {
         // Check the connection itself, because a client can claim any scheme in the request line.
         var isTls = connection.getConnection().getEndPoint().isSecure();
         var login = authenticator.authenticate(
-                request.getHeaders(), client.getAddress(), isTls, HttpsTls.clientCertificates(request), ConnectionLogin.of(connection));
+                request.getHeaders(),
+                client.getAddress(),
+                isTls,
+                HttpsTls.clientCertificates(request),
+                ConnectionLogin.of(connection));
         return login.isDone() ? login : login.whenCompleteAsync((account, failure) -> {}, request.getContext());
     }
 

@@ -89,8 +89,9 @@ public final class UserResource {
                             throw ProblemType.ALREADY_EXISTS.because(
                                     "The name is already in use (user=" + user.secretId() + ")");
                         }
-                        return access.cluster().addUser(user, access.author());
+                        return access.keepAccessBeside(user);
                     })
+                    .thenCompose(kept -> access.cluster().addUser(user, access.author()))
                     .thenApply(added -> RestCall.json(HttpStatus.CREATED_201, created));
         });
     }
@@ -112,10 +113,12 @@ public final class UserResource {
                 .thenCompose(user -> {
                     var change = difference(call, user);
                     var roles = change.roles();
-                    if (roles != null && !user.withRoles(roles).isAdministrator()) {
+                    var changed = roles == null ? user : user.withRoles(roles);
+                    if (!changed.hasFullAccess()) {
                         requireOtherUser(access, user);
                     }
-                    return access.cluster().changeUser(user.secretId(), change, access.author());
+                    return access.keepAccessBeside(changed)
+                            .thenCompose(kept -> access.cluster().changeUser(user.secretId(), change, access.author()));
                 })
                 .thenApply(changed -> Response.noContent().build()));
     }

@@ -93,7 +93,10 @@ final class OpenApiDocumentTest {
                 new Random(1),
                 new SimpleMeterRegistry());
         server = new CmqHttpServer(
-                settings, requests, id -> Optional.of(new Credential("a", "b")), InstantSource.system());
+                settings,
+                requests,
+                id -> Optional.of(new Credential("a", "b").withRoles(List.of(Credential.ADMINISTRATOR))),
+                InstantSource.system());
         server.start();
         var withoutLogin = HttpRequest.newBuilder(uri("/openapi.json")).build();
         document = JsonValues.parse(

@@ -96,7 +96,8 @@ public record Credential(
         }
     }
 
-    private static void requireRole(String role) {
+    /** Throws {@link CredentialException} unless the text is a valid role name. */
+    public static void requireRole(String role) {
         if (!isRole(role)) {
             throw new CredentialException("role \"" + CredentialException.shown(role)
                     + "\" is not allowed: 1 to 128 characters without spaces or commas");
@@ -106,6 +107,26 @@ public record Credential(
     /** Returns whether the text is a valid role name. */
     public static boolean isRole(String text) {
         return ROLE.matcher(text).matches();
+    }
+
+    /** Returns whether the role has its permissions without any {@code <security-settings>}. */
+    public static boolean isBuiltInRole(String role) {
+        return role.equals(ADMINISTRATOR) || AddressRole.isOne(role);
+    }
+
+    /**
+     * Throws {@link CredentialException} for invalid roles, and for those that would only seem to restrict a credential.
+     *
+     * @param roles null if none are assigned
+     * @param hasSettings whether there are {@code <security-settings>}
+     */
+    public static void requireAssignable(@Nullable Collection<String> roles, boolean hasSettings) {
+        if (roles != null) {
+            AddressRole.requireValid(roles);
+            if (!hasSettings && roles.stream().noneMatch(Credential::isBuiltInRole)) {
+                throw CredentialException.noPermissions();
+            }
+        }
     }
 
     /** Generates a credential that can sign requests, with 190 random bits each in the ID and the key. */
@@ -220,8 +241,21 @@ public record Credential(
         return roles == null || roles.contains(ADMINISTRATOR);
     }
 
-    /** Returns whether the credential has all permissions in the whole cluster. */
-    public boolean isAdministrator() {
+    /**
+     * Returns whether the credential may do only what its roles allow.
+     *
+     * @param hasSettings whether there are {@code <security-settings>}
+     */
+    public boolean isRestricted(boolean hasSettings) {
+        return !isUnlimited() && (hasSettings || isExternal() || hasAddressRole());
+    }
+
+    public boolean hasAddressRole() {
+        return roles != null && roles.stream().anyMatch(AddressRole::isOne);
+    }
+
+    /** Returns whether the credential has all permissions in all tenants. That does not make it one of the {@link Administrators}. */
+    public boolean hasFullAccess() {
         return tenant.isDefault() && isUnlimited();
     }
 
@@ -235,7 +269,8 @@ public record Credential(
 
     /** Returns whether this credential belongs to the same tenant as the other one and has all of its roles. */
     public boolean allowsAllOf(Credential other) {
-        if (!tenant.equals(other.tenant)) {
+        // Without security settings, the first address role takes permissions away.
+        if (!tenant.equals(other.tenant) || (isRestricted(false) && !other.isRestricted(false))) {
             return false;
         }
         return isUnlimited()

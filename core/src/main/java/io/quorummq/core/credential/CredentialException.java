@@ -21,9 +21,11 @@ public final class CredentialException extends RuntimeException {
     }
 
     /** Creates the error for assigning roles when no security settings use them. */
-    public static CredentialException noPermissions() {
-        return new CredentialException("roles have no effect because broker.xml has no <security-settings>, so every"
-                + " credential has all permissions. Add them with 'quorummq config apply' first");
+    static CredentialException noPermissions() {
+        return new CredentialException("these roles have no effect because broker.xml has no <security-settings>, so"
+                + " the credential would have all permissions. Add them with 'quorummq config apply' first, or use the"
+                + " roles " + AddressRole.SEND.on("ADDRESS") + " (--send), " + AddressRole.CONSUME.on("ADDRESS")
+                + " (--consume) or " + Credential.ADMINISTRATOR);
     }
 
     /** Creates the error for adding a third key. */

@@ -24,6 +24,10 @@ final class CredentialLines {
     static final int CREDENTIALS_MAX = 10_000;
 
     private static final String ROLES = "roles=";
+
+    /** Replaces {@link #ROLES} if there is an address role, so that a release that would ignore it rejects the line. */
+    private static final String ENFORCED_ROLES = "enforced-roles=";
+
     private static final String TENANT = "tenant=";
     private static final String OLDER_KEY = "older-key=";
     private static final String NEAR = "near=";
@@ -63,6 +67,10 @@ final class CredentialLines {
     /** Returns the credentials keyed by secretId, in line order. The map must not be modified. */
     Map<String, Credential> byId() {
         return byId;
+    }
+
+    Administrators administrators() {
+        return lines.contains(Administrators.MARK) ? Administrators.BY_ROLE : Administrators.ofUpgraded(byId.values());
     }
 
     /** Returns the lines without their terminators. */
@@ -149,8 +157,8 @@ final class CredentialLines {
         String near = null;
         String nearTenant = null;
         for (var word : List.of(words).subList(2, words.length)) {
-            if (word.startsWith(ROLES) && roles == null) {
-                roles = COMMA.splitAsStream(word.substring(ROLES.length()))
+            if ((word.startsWith(ROLES) || word.startsWith(ENFORCED_ROLES)) && roles == null) {
+                roles = COMMA.splitAsStream(word.substring(word.indexOf('=') + 1))
                         .filter(role -> !role.isEmpty())
                         .collect(Collectors.toSet());
             } else if (word.startsWith(OLDER_KEY) && olderKey == null) {
@@ -184,7 +192,9 @@ final class CredentialLines {
         var line = new StringBuilder(credential.secretId()).append(' ').append(credential.secretKey());
         var roles = credential.roles();
         if (roles != null) {
-            line.append(' ').append(ROLES).append(String.join(",", roles));
+            line.append(' ')
+                    .append(credential.hasAddressRole() ? ENFORCED_ROLES : ROLES)
+                    .append(String.join(",", roles));
         }
         if (!credential.tenant().isDefault()) {
             line.append(' ').append(TENANT).append(credential.tenant());

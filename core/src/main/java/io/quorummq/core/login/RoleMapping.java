@@ -52,7 +52,7 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
     }
 
     /**
-     * Returns the user's credential. Only a rule can grant the administrator role, because anyone who may create a group
+     * Returns the user's credential. Only a rule can grant a built-in role, because anyone who may create a group
      * in the directory could otherwise take over the cluster.
      *
      * @throws CredentialException if the user has no role, or belongs to several tenants
@@ -67,11 +67,11 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
         matching.forEach(rule -> roles.addAll(rule.roles()));
         if (configured.isEmpty()) {
             // Without security settings, any other role would allow everything.
-            roles.retainAll(Set.of(Credential.ADMINISTRATOR));
+            roles.removeIf(role -> !Credential.isBuiltInRole(role));
         } else if (areGroupsRoles) {
             user.groups().stream()
                     .filter(group -> configured.contains(group) && Credential.isRole(group))
-                    .filter(group -> !group.equals(Credential.ADMINISTRATOR))
+                    .filter(group -> !Credential.isBuiltInRole(group))
                     .forEach(roles::add);
         }
         if (roles.isEmpty()) {
@@ -103,7 +103,8 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
     private static CredentialException noRole(DirectoryUser user, ConfiguredRoles configured) {
         var groups = user.groups().stream().sorted().limit(SHOWN_GROUPS_MAX).toList();
         var remedy = configured.isEmpty()
-                ? "without <security-settings>, only a mapping to " + Credential.ADMINISTRATOR + " grants access"
+                ? "without <security-settings>, only a mapping to " + Credential.ADMINISTRATOR
+                        + " or to an address role grants access"
                 : "map the user or a group to a role in LoginPlugin";
         return new CredentialException(
                 "user " + user.name() + " with the groups " + groups + " has no role; " + remedy);

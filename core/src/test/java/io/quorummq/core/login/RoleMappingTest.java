@@ -66,7 +66,7 @@ final class RoleMappingTest {
     void withoutSecuritySettingsOnlyAdministratorsHaveAccess() {
         assertThatThrownBy(() -> map(RULES, NONE, "alice", "shop", "Sales Team"))
                 .hasMessageContaining("without <security-settings>");
-        assertThat(map(RULES, NONE, "alice", "operators").isAdministrator()).isTrue();
+        assertThat(map(RULES, NONE, "alice", "operators").hasFullAccess()).isTrue();
     }
 
     @Test

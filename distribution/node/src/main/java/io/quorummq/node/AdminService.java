@@ -45,6 +45,7 @@ final class AdminService implements NodeService {
                 first.commands()::execute,
                 tenant -> metadata.layout().current().shardOf(tenant),
                 metadata.applied()::hasPermissions,
+                metadata.credentials()::administrators,
                 node.random());
         console = new Console(first.id().groupId(), logins, new ConsoleActionHandler(requests), cluster);
         server = new AdminServer(

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -81,14 +80,7 @@ public final class CredentialCommand implements Runnable {
                                     + " value")
                     @Nullable
                     String secretKey,
-            @Option(
-                            names = "--role",
-                            paramLabel = "ROLE",
-                            description = "Role to assign (repeatable); <security-settings> in broker.xml"
-                                    + " grants permissions to roles, and " + Credential.ADMINISTRATOR
-                                    + " has all permissions")
-                    @Nullable
-                    List<String> roles,
+            @Mixin RoleOptions access,
             @Option(
                             names = "--tenant",
                             paramLabel = "TENANT",
@@ -104,7 +96,8 @@ public final class CredentialCommand implements Runnable {
                         Optional.ofNullable(secretKey).orElse(generated.secretKey()))
                 .withTenant(tenant)
                 .withNear(Optional.ofNullable(near).orElse(""));
-        added = roles == null ? added : added.withRoles(nonEmptyRoles(roles));
+        var roles = access.roles();
+        added = roles == null ? added : added.withRoles(roles);
         users(cluster).add(added);
         if (isJson) {
             JsonPrinter.print(out(), members(User.of(added), true));
@@ -160,17 +153,12 @@ public final class CredentialCommand implements Runnable {
             name = "set",
             mixinStandardHelpOptions = true,
             description = "Change the roles, the key or the shard of a credential. After a new key is set, the"
-                    + " previous key stays valid until it is removed.")
+                    + " previous key stays valid until it is removed. --role, --send and --consume together replace"
+                    + " all current roles, and --role= removes them.")
     void set(
             @Mixin ClusterOptions cluster,
             @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId,
-            @Option(
-                            names = "--role",
-                            paramLabel = "ROLE",
-                            description = "Role to assign (repeatable), replacing all current roles; --role= removes"
-                                    + " all roles")
-                    @Nullable
-                    List<String> roles,
+            @Mixin RoleOptions access,
             @Option(names = "--near", paramLabel = "NAME", description = NEAR + "; --near= selects the home shard")
                     @Nullable
                     String near,
@@ -185,21 +173,14 @@ public final class CredentialCommand implements Runnable {
                             description = "Keep only the newest existing key; connections that use the older"
                                     + " key are closed")
                     boolean isOlderKeyDropped) {
+        var roles = access.roles();
         if (roles == null && near == null && newKey == null && !isOlderKeyDropped) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "nothing to change: specify --role, --near, --new-key, --secret-key or --remove-older-key");
+                    "nothing to change: specify --send, --consume, --role, --near, --new-key, --secret-key or --remove-older-key");
         }
         var key = newKey == null ? null : newKey.key(random);
-        users(cluster)
-                .change(
-                        secretId,
-                        new CredentialChange(
-                                roles == null ? null : nonEmptyRoles(roles),
-                                isOlderKeyDropped,
-                                key,
-                                near,
-                                isConfirmed));
+        users(cluster).change(secretId, new CredentialChange(roles, isOlderKeyDropped, key, near, isConfirmed));
         out().println("Changed " + secretId);
         if (newKey != null && newKey.isGenerated) {
             out().println("secretKey  " + key);
@@ -223,10 +204,6 @@ public final class CredentialCommand implements Runnable {
         private String key(SecureRandom random) {
             return given == null ? InitialCredentialProvider.generate(random).secretKey() : given;
         }
-    }
-
-    private static List<String> nonEmptyRoles(List<String> roles) {
-        return roles.stream().filter(role -> !role.isEmpty()).toList();
     }
 
     @Command(

@@ -63,16 +63,14 @@ final class LocalUsers {
                 throw nearNeedsCluster();
             }
             var hasPermissions = enforcesRoles();
-            if (added.roles() != null && !hasPermissions) {
-                throw CredentialException.noPermissions();
-            }
+            Credential.requireAssignable(added.roles(), hasPermissions);
             file.add(added.roles() == null && hasPermissions ? added.withRoles(List.of()) : added);
         }
 
         @Override
         public void change(String secretId, CredentialChange change) {
-            if (change.roles() != null && !enforcesRoles()) {
-                throw CredentialException.noPermissions();
+            if (change.roles() != null) {
+                Credential.requireAssignable(change.roles(), enforcesRoles());
             }
             if (change.near() != null) {
                 throw nearNeedsCluster();

@@ -47,6 +47,10 @@ final class HardeningReport {
                 }
             }
         }
+        var fullAccess = check.fullAccess();
+        if (!fullAccess.isEmpty()) {
+            out.println("Credentials with full access: " + String.join(", ", fullAccess));
+        }
         if (!check.acceptsRemoteClients()) {
             out.println("note: All client ports are on loopback. If the node is started with QUORUMMQ_HOST or other"
                     + " overrides, repeat the check with them.");

@@ -86,7 +86,8 @@ public final class ConfigurationReloader implements EnginePart {
         warnings.addAll(queues.keptSince(server.getConfiguration()));
         var willEnforce = initial.hasSecurityPlugin() || configuration.hasPermissions();
         if (policy.isEnforced() && !willEnforce) {
-            risks.add("all security settings are removed, so every credential may do everything");
+            risks.add(
+                    "all security settings are removed, so every credential may do everything unless it has an address role");
         } else if (!policy.isEnforced() && willEnforce) {
             warnings.add("the existing credentials keep all permissions until they are given roles with 'quorummq"
                     + " credential set ID --role ROLE'");

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.security.CheckType;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates {@code <security-settings>} as Artemis does, and adds the checks that Artemis omits. Without such settings,
- * every built-in credential has all permissions.
+ * a built-in credential has all permissions unless it has an address role.
  */
 public final class AuthorizationPolicy {
     /**
@@ -38,6 +39,7 @@ public final class AuthorizationPolicy {
     private final ShardBoundary boundary;
     private final Supplier<ActiveMQServer> server;
     private final TemporaryQueueExemption temporaryQueues;
+    private final AddressRolePermissions addressRoles;
     private volatile boolean areSet;
 
     /**
@@ -51,10 +53,11 @@ public final class AuthorizationPolicy {
         this.boundary = new ShardBoundary(owners, configuration);
         this.areSet = areConfiguredIn(configuration);
         this.server = server;
+        this.addressRoles = new AddressRolePermissions(server);
         this.temporaryQueues = new TemporaryQueueExemption(server);
     }
 
-    /** Returns whether the configuration defines security settings, without which roles have no effect. */
+    /** Returns whether the configuration defines security settings, without which only built-in roles have an effect. */
     public static boolean areConfiguredIn(Configuration configuration) {
         // Plugins come first, because getSecurityRoles makes them contact their servers.
         return !configuration.getSecuritySettingPlugins().isEmpty()
@@ -82,7 +85,8 @@ public final class AuthorizationPolicy {
         return isVisibleTo(credential, address)
                 && (rolesAllow(credential, granted, permission, address)
                         || (!address.startsWith(BETWEEN_BROKERS)
-                                && temporaryQueues.exempt(credential, permission, address, queue)));
+                                && (addressRoles.allow(credential, permission, address, queue)
+                                        || temporaryQueues.exempt(credential, permission, address, queue))));
     }
 
     /**
@@ -90,17 +94,33 @@ public final class AuthorizationPolicy {
      * credential.
      */
     boolean isOnlyExempt(Credential credential, CheckType permission, String address) {
-        return (areSet || credential.isExternal())
+        return credential.isRestricted(areSet)
                 && temporaryQueues.exempt(credential, permission, address, null)
-                && !rolesAllow(credential, server.get().getSecurityRepository().getMatch(address), permission, address);
+                && !rolesAllow(credential, permission, address)
+                && !addressRoles.allow(credential, permission, address, null);
+    }
+
+    /** Returns whether the credential's roles allow creating exactly this queue, without the exemption for temporary ones. */
+    boolean allowCreating(Credential credential, QueueConfiguration queue) {
+        var address = queue.getAddress().toString();
+        return rolesAllow(credential, permissionToCreate(queue), address)
+                || addressRoles.allowCreating(credential, queue);
+    }
+
+    static CheckType permissionToCreate(QueueConfiguration queue) {
+        return queue.isDurable() ? CheckType.CREATE_DURABLE_QUEUE : CheckType.CREATE_NON_DURABLE_QUEUE;
     }
 
     TemporaryQueueExemption temporaryQueues() {
         return temporaryQueues;
     }
 
+    private boolean rolesAllow(Credential credential, CheckType permission, String address) {
+        return rolesAllow(credential, server.get().getSecurityRepository().getMatch(address), permission, address);
+    }
+
     private boolean rolesAllow(Credential credential, Set<Role> granted, CheckType permission, String address) {
-        if (credential.isUnlimited() || (!areSet && !credential.isExternal())) {
+        if (!credential.isRestricted(areSet)) {
             return true;
         }
         if (address.startsWith(BETWEEN_BROKERS)) {
@@ -111,7 +131,7 @@ public final class AuthorizationPolicy {
 
     /** Works like {@link #allow}, but looks up the security setting for the address. */
     boolean allow(Credential credential, CheckType permission, SimpleString address) {
-        return (!areSet && !credential.isExternal())
+        return !credential.isRestricted(areSet)
                 ? isVisibleTo(credential, address.toString())
                 : allow(
                         credential,
@@ -151,8 +171,7 @@ public final class AuthorizationPolicy {
             return false;
         }
         var management = server.get().getConfiguration().getManagementAddress().toString();
-        return rolesAllow(
-                credential, server.get().getSecurityRepository().getMatch(management), CheckType.MANAGE, management);
+        return rolesAllow(credential, CheckType.MANAGE, management);
     }
 
     private boolean exposesAllTenants(String address) {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import javax.security.auth.Subject;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.impl.invm.InVMConnection;
 import org.apache.activemq.artemis.core.security.CheckType;
@@ -279,6 +280,20 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                 .flatMap(accounts::find)
                 .filter(credential -> permissions.isOnlyExempt(credential, permission, address.toString()))
                 .isPresent();
+    }
+
+    /** Returns whether the user's roles allow creating exactly this queue. */
+    public boolean mayCreate(String user, QueueConfiguration queue) {
+        return accounts.find(user)
+                .filter(credential ->
+                        permissions.isVisibleTo(credential, queue.getAddress().toString())
+                                && permissions.allowCreating(credential, queue))
+                .isPresent();
+    }
+
+    public boolean hasAddressRole(@Nullable String user) {
+        return user != null
+                && accounts.find(user).filter(Credential::hasAddressRole).isPresent();
     }
 
     boolean isGenerated(SimpleString name) {

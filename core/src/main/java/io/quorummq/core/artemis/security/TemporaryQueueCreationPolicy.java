@@ -24,7 +24,16 @@ public record TemporaryQueueCreationPolicy(
      */
     public void checkQueue(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
         var address = queue.getAddress();
-        if (!queue.isDurable() && !(endsWithConnection && security.isGenerated(queue.getName()))) {
+        var user = session.getUsername();
+        var isGenerated = endsWithConnection && security.isGenerated(queue.getName());
+        if (security.hasAddressRole(user)) {
+            // Artemis' own check accepts any queue on the addresses of such a role.
+            var permission = AuthorizationPolicy.permissionToCreate(queue);
+            if (!security.mayCreate(user, queue)
+                    && !(isGenerated && security.isOnlyExempt(user, permission, address))) {
+                throw denial(permission, address);
+            }
+        } else if (!queue.isDurable() && !isGenerated) {
             requireRole(CheckType.CREATE_NON_DURABLE_QUEUE, address);
         }
         if (!endsWithConnection && server.getAddressInfo(address) == null) {
@@ -45,11 +54,15 @@ public record TemporaryQueueCreationPolicy(
     }
 
     private void requireRole(CheckType permission, SimpleString address) throws ActiveMQException {
-        var user = session.getUsername();
-        if (security.isOnlyExempt(user, permission, address)) {
-            var client = session.getRemotingConnection().getRemoteAddress();
-            security.logDenial(user, client, AuthorizationPolicy.name(permission), address.toString());
-            throw ActiveMQMessageBundle.BUNDLE.userNoPermissions(user, permission, address);
+        if (security.isOnlyExempt(session.getUsername(), permission, address)) {
+            throw denial(permission, address);
         }
+    }
+
+    private ActiveMQException denial(CheckType permission, SimpleString address) {
+        var user = session.getUsername();
+        var client = session.getRemotingConnection().getRemoteAddress();
+        security.logDenial(user, client, AuthorizationPolicy.name(permission), address.toString());
+        return ActiveMQMessageBundle.BUNDLE.userNoPermissions(user, permission, address);
     }
 }

@@ -117,7 +117,8 @@ final class ConfigurationReloadTest {
 
             assertThat(now(waiting)).isEmpty();
             assertThat(engine.preview(xml -> xml).risks())
-                    .containsExactly("all security settings are removed, so every credential may do everything");
+                    .containsExactly(
+                            "all security settings are removed, so every credential may do everything unless it has an address role");
         }
     }
 

@@ -13,12 +13,14 @@ import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.peer.NotSentException;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.MimeTypes;
@@ -49,6 +51,28 @@ public final class Console implements Request.Handler, AutoCloseable {
 
     private static final int LOGIN_BYTES_MAX = 4 << 10;
     private static final int CALL_BYTES_MAX = 1 << 20;
+
+    private static final Map<String, ClusterCall> CLUSTER_CALLS = Map.ofEntries(
+            Map.entry(
+                    "DescribeSession",
+                    (handler, by, form) -> CompletableFuture.completedFuture(Json.bytes(handler.describe(by)))),
+            Map.entry("DescribeCluster", (handler, by, form) -> handler.status(by)),
+            Map.entry("DescribeUsers", (handler, by, form) -> handler.listUsers(by)),
+            Map.entry(
+                    "AddUser",
+                    (handler, by, form) ->
+                            handler.addUser(by, field(form, "user"), field(form, "roles"), field(form, "tenant"))),
+            Map.entry(
+                    "SetRoles", (handler, by, form) -> handler.setRoles(by, field(form, "user"), field(form, "roles"))),
+            Map.entry("RemoveUser", (handler, by, form) -> handler.removeUser(by, field(form, "user"))),
+            Map.entry("SetNear", (handler, by, form) -> handler.setNear(by, field(form, "user"), field(form, "near"))),
+            Map.entry(
+                    "TransferLeadership",
+                    (handler, by, form) ->
+                            handler.transferLeadership(by, field(form, "node"), form.getOrDefault("shard", "0"))),
+            Map.entry("DescribeShardTenants", (handler, by, form) -> handler.listShardTenants(by)),
+            Map.entry("DescribePlugins", (handler, by, form) -> handler.listPlugins(by)),
+            Map.entry("DescribeOutboxes", (handler, by, form) -> handler.listOutboxes(by)));
 
     private final String cookieName;
     private final ConsoleAuthenticator logins;
@@ -142,23 +166,19 @@ public final class Console implements Request.Handler, AutoCloseable {
 
     private CompletableFuture<byte[]> perform(
             String call, Credential user, Map<String, String> form, ConsoleExchange exchange) {
-        var other = form.getOrDefault("user", "");
-        var roles = form.getOrDefault("roles", "");
-        return switch (call) {
-            case "DescribeSession" -> CompletableFuture.completedFuture(Json.bytes(cluster.describe(user)));
-            case "DescribeCluster" -> cluster.status(user);
-            case "DescribeUsers" -> cluster.listUsers(user);
-            case "AddUser" -> cluster.addUser(user, other, roles, form.getOrDefault("tenant", ""));
-            case "SetRoles" -> cluster.setRoles(user, other, roles);
-            case "RemoveUser" -> cluster.removeUser(user, other);
-            case "SetNear" -> cluster.setNear(user, other, form.getOrDefault("near", ""));
-            case "TransferLeadership" ->
-                cluster.transferLeadership(user, form.getOrDefault("node", ""), form.getOrDefault("shard", "0"));
-            case "DescribeShardTenants" -> cluster.listShardTenants(user);
-            case "DescribePlugins" -> cluster.listPlugins(user);
-            case "DescribeOutboxes" -> cluster.listOutboxes(user);
-            default -> actions.call(call, user, form, exchange);
-        };
+        var own = CLUSTER_CALLS.get(call);
+        return own == null ? actions.call(call, user, form, exchange) : own.perform(cluster, user, form);
+    }
+
+    /** Returns the names of all calls that need a session. */
+    public static List<String> callNames() {
+        return Stream.concat(CLUSTER_CALLS.keySet().stream(), ConsoleActionHandler.ALLOWED.stream())
+                .sorted()
+                .toList();
+    }
+
+    private static String field(Map<String, String> form, String name) {
+        return form.getOrDefault(name, "");
     }
 
     private static void sendError(ConsoleExchange exchange, Throwable failure) {
@@ -186,5 +206,9 @@ public final class Console implements Request.Handler, AutoCloseable {
     @Override
     public void close() {
         threads.shutdown();
+    }
+
+    private interface ClusterCall {
+        CompletableFuture<byte[]> perform(ConsoleClusterHandler handler, Credential by, Map<String, String> form);
     }
 }

@@ -23,7 +23,7 @@ public final class ConsoleActionHandler {
      * The actions that the console may call. None of them waits for messages, so nothing has to be canceled when the
      * browser disconnects.
      */
-    private static final Set<String> ALLOWED = Set.of(
+    static final Set<String> ALLOWED = Set.of(
             "DescribeOverview",
             "DescribeTenants",
             "DescribeQueues",

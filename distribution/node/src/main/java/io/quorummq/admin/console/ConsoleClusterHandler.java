@@ -11,6 +11,7 @@ import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
 import io.quorummq.core.tenant.TenantName;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.eclipse.jetty.http.HttpStatus;
 
@@ -40,6 +42,7 @@ public final class ConsoleClusterHandler {
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
     private final ToIntFunction<TenantName> shardOf;
     private final BooleanSupplier hasPermissions;
+    private final Supplier<Administrators> administrators;
     private final SecureRandom random;
 
     /**
@@ -52,17 +55,19 @@ public final class ConsoleClusterHandler {
             Function<ClusterRequest, CompletableFuture<byte[]>> cluster,
             ToIntFunction<TenantName> shardOf,
             BooleanSupplier hasPermissions,
+            Supplier<Administrators> administrators,
             SecureRandom random) {
         this.cluster = cluster;
         this.shardOf = shardOf;
         this.hasPermissions = hasPermissions;
+        this.administrators = administrators;
         this.random = random;
     }
 
     /** Returns the status of the cluster. Only the users of the default tenant see its shards. */
     CompletableFuture<byte[]> status(Credential user) {
         var status = send(AdminCommands.status(false))
-                .thenApply(all -> user.isAdministrator() ? all : TenantClusterView.withoutNames(all));
+                .thenApply(all -> user.hasFullAccess() ? all : TenantClusterView.withoutNames(all));
         return user.tenant().isDefault()
                 ? status.thenCompose(all -> ClusterOverview.of(all, cluster))
                         .thenApply(all -> Json.bytes(all.members()))
@@ -72,26 +77,35 @@ public final class ConsoleClusterHandler {
 
     /** Returns the properties of a credential that the console may display. Keys are never included. */
     Map<String, Object> describe(Credential user) {
+        return describe(user, administrators.get());
+    }
+
+    private Map<String, Object> describe(Credential user, Administrators managers) {
         return Map.of(
                 "user",
                 user.secretId(),
                 "roles",
                 List.copyOf(Objects.requireNonNullElse(user.roles(), Set.of())),
                 "administrator",
-                user.isAdministrator(),
+                user.hasFullAccess(),
+                "managesUsers",
+                managers.includeInConsole(user),
                 "tenant",
                 user.tenant().value(),
                 "near",
                 user.near().orElse(""),
                 "unlimited",
-                user.isUnlimited(),
+                !user.isRestricted(hasPermissions.getAsBoolean()),
                 "keys",
                 user.keys().size());
     }
 
     CompletableFuture<byte[]> listUsers(Credential by) {
         return sendAsAdministrator(by, Call.of(AdminCommands.CREDENTIAL_LIST)).thenApply(answer -> {
-            var users = answer.credentials().stream().map(this::describe).toList();
+            var managers = administrators.get();
+            var users = answer.credentials().stream()
+                    .map(user -> describe(user, managers))
+                    .toList();
             return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions.getAsBoolean()));
         });
     }
@@ -132,7 +146,7 @@ public final class ConsoleClusterHandler {
 
     /** Transfers the leadership of a shard, and completes when the node is serving it. */
     CompletableFuture<byte[]> transferLeadership(Credential by, String node, String shard) {
-        requireAdministrator(by, "Transferring leadership");
+        requireFullAccess(by, "Transferring leadership");
         if (!shard.matches("0|[1-9][0-9]{0,8}")) {
             throw new ConsoleException(
                     HttpStatus.BAD_REQUEST_400,
@@ -153,7 +167,7 @@ public final class ConsoleClusterHandler {
 
     /** Names the tenants and ranges of each shard, as {@code shard list} does. */
     CompletableFuture<byte[]> listShardTenants(Credential by) {
-        requireAdministrator(by, "Listing the tenants of the shards");
+        requireFullAccess(by, "Listing the tenants of the shards");
         return send(Call.of(AdminCommands.SHARD_LIST)).thenApply(listing -> {
             var rows = listing.shards().stream()
                     .map(shard -> Map.<String, Object>of(
@@ -165,12 +179,12 @@ public final class ConsoleClusterHandler {
 
     /** Lists the outboxes, which name the queues of all tenants. */
     CompletableFuture<byte[]> listOutboxes(Credential by) {
-        requireAdministrator(by, "Listing outboxes");
+        requireFullAccess(by, "Listing outboxes");
         return send(Call.of(AdminCommands.SHARD_OUTBOXES)).thenApply(JsonCodec::bytes);
     }
 
     CompletableFuture<byte[]> listPlugins(Credential by) {
-        requireAdministrator(by, "Listing plugins");
+        requireFullAccess(by, "Listing plugins");
         return send(Call.of(AdminCommands.PLUGINS, new AdminRequests.StatusRequest(false)))
                 .thenApply(JsonCodec::bytes);
     }
@@ -183,15 +197,20 @@ public final class ConsoleClusterHandler {
     }
 
     private <R> CompletableFuture<R> sendAsAdministrator(Credential by, Call<R> call) {
-        requireAdministrator(by, "Managing users");
+        if (!administrators.get().includeInConsole(by)) {
+            throw denial(by, "Managing users");
+        }
         return send(call.by(by.secretId() + " (console)"));
     }
 
-    private static void requireAdministrator(Credential by, String operation) {
-        if (!by.isAdministrator()) {
-            throw new ConsoleException(
-                    HttpStatus.FORBIDDEN_403, operation + " requires the role " + Credential.ADMINISTRATOR + ".");
+    private static void requireFullAccess(Credential by, String operation) {
+        if (!by.hasFullAccess()) {
+            throw denial(by, operation);
         }
+    }
+
+    private static ConsoleException denial(Credential by, String operation) {
+        return new ConsoleException(HttpStatus.FORBIDDEN_403, Administrators.denial(operation, by));
     }
 
     private <R> CompletableFuture<R> send(Call<R> call) {

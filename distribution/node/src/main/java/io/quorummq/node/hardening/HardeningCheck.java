@@ -36,6 +36,7 @@ public final class HardeningCheck {
     private final ClusterConfiguration cluster;
     private final List<Credential> credentials;
     private final NetworkExposure network;
+    private final boolean hasSettings;
 
     /**
      * Reads the instance.
@@ -50,11 +51,21 @@ public final class HardeningCheck {
                 ? CredentialFile.open(home.credentials(), System::nanoTime).list()
                 : List.of();
         network = new NetworkExposure(home, configuration);
+        hasSettings = AppliedConfiguration.hadPermissionsIn(home.configurationFiles(), configuration);
     }
 
     /** Returns whether any port for clients listens beyond loopback. */
     public boolean acceptsRemoteClients() {
         return network.acceptsRemoteClients();
+    }
+
+    /** Returns the IDs of the credentials that have all permissions, with the tenant if it is not the default. */
+    public List<String> fullAccess() {
+        return credentials.stream()
+                .filter(credential -> !credential.isRestricted(hasSettings))
+                .map(credential -> credential.secretId()
+                        + (credential.tenant().isDefault() ? "" : " (tenant " + credential.tenant() + ")"))
+                .toList();
     }
 
     /** Returns the reasons why the instance fails an item, each in one line. An item that cannot be checked fails. */
@@ -79,8 +90,8 @@ public final class HardeningCheck {
             case PUSH_NETWORKS -> network.sensitivePushTargets();
             case PERMISSIONS ->
                 when(
-                        !AppliedConfiguration.hadPermissionsIn(home.configurationFiles(), configuration),
-                        "there are no <security-settings>");
+                        !hasSettings && !usesOnlyAddressRoles(),
+                        "there are no <security-settings>, and applications are not restricted with --send or --consume");
             case CREDENTIAL_ROLES -> credentials(credential -> credential.roles() == null, "has full access");
             case KEY_LENGTH -> credentials(HardeningCheck::hasShortKey, "has a shorter key");
             case KEY_ROTATION -> credentials(credential -> credential.olderKey() != null, "has two valid keys");
@@ -98,6 +109,14 @@ public final class HardeningCheck {
                         .ifSuppressing().stream()
                                 .map(level -> home.logConfiguration() + " gives io.quorummq.audit the level " + level);
         };
+    }
+
+    /** Credentials without any roles are left to their own item. */
+    private boolean usesOnlyAddressRoles() {
+        var limited = credentials.stream()
+                .filter(credential -> !credential.isUnlimited())
+                .toList();
+        return !limited.isEmpty() && limited.stream().allMatch(Credential::hasAddressRole);
     }
 
     private static Stream<String> when(boolean isViolated, String reason) {

@@ -10,6 +10,7 @@ import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.protocol.PlacementStatus;
+import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
 import io.quorummq.core.tenant.TenantName;
@@ -40,6 +41,7 @@ final class ConsoleClusterHandlerTest {
                     : CompletableFuture.completedFuture(JsonCodec.bytes(STATUS)),
             tenant -> 1,
             () -> false,
+            () -> Administrators.BY_ROLE,
             new SecureRandom());
 
     @Test
@@ -88,6 +90,7 @@ final class ConsoleClusterHandlerTest {
                         JsonCodec.bytes(new LeadershipTransferResponse("n2 is broken"))),
                 tenant -> 0,
                 () -> false,
+                () -> Administrators.BY_ROLE,
                 new SecureRandom());
 
         assertThatThrownBy(() -> troubled.transferLeadership(OPERATOR, "n2", "first"))

@@ -20,6 +20,7 @@ import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.core.Audit;
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.tenant.TenantName;
@@ -114,7 +115,7 @@ public final class CredentialCommandHandler implements NodeService {
         return write(context, request.secretId() + describe(change), () -> {
             requireLevel();
             requireLevelFor(change.near());
-            requirePermissions(change.roles());
+            requireAssignable(change.roles());
             return credentials.changed(
                     request.secretId(), before -> change.applyTo(before, named -> exists(named, context)));
         });
@@ -163,31 +164,33 @@ public final class CredentialCommandHandler implements NodeService {
 
     /**
      * Builds the credential to add. A credential that is added while roles are not enforced has unrestricted access
-     * until it is given a role, because roles cannot be assigned before then.
+     * until it is given a role.
      */
     private Credential credentialToAdd(String secretId, String secretKey, @Nullable List<String> roles)
             throws PeerRejectedException {
         var added = new Credential(secretId, secretKey);
         if (roles != null) {
             requireLevel();
-            requirePermissions(roles);
+            requireAssignable(roles);
             return added.withRoles(roles);
         }
         return hasPermissions.getAsBoolean() && level.allows(FeatureLevel.ROLES) ? added.withRoles(List.of()) : added;
     }
 
     private void requireLevel() throws PeerRejectedException {
-        if (!level.allows(FeatureLevel.ROLES)) {
-            throw new PeerRejectedException(
-                    "roles and a second key require support on every node of the cluster: upgrade all nodes to"
-                            + " this version first; 'quorummq cluster status' lists the older nodes");
+        requireLevel(FeatureLevel.ROLES, "roles and a second key require");
+    }
+
+    private void requireLevel(int needed, String subjectAndVerb) throws PeerRejectedException {
+        if (!level.allows(needed)) {
+            throw new PeerRejectedException(subjectAndVerb + " support on every node of the cluster: upgrade all nodes"
+                    + " to this version first; 'quorummq cluster status' lists the older nodes");
         }
     }
 
     private void requireLevelFor(@Nullable String near) throws PeerRejectedException {
-        if (near != null && !near.isEmpty() && !level.allows(FeatureLevel.SPREAD)) {
-            throw new PeerRejectedException("--near requires support on every node of the cluster: upgrade all nodes"
-                    + " to this version first; 'quorummq cluster status' lists the older nodes");
+        if (near != null && !near.isEmpty()) {
+            requireLevel(FeatureLevel.SPREAD, "--near requires");
         }
     }
 
@@ -195,9 +198,10 @@ public final class CredentialCommandHandler implements NodeService {
         return context.broker().tenants().exists(tenant);
     }
 
-    private void requirePermissions(@Nullable List<String> roles) {
-        if (roles != null && !hasPermissions.getAsBoolean()) {
-            throw CredentialException.noPermissions();
+    private void requireAssignable(@Nullable List<String> roles) throws PeerRejectedException {
+        Credential.requireAssignable(roles, hasPermissions.getAsBoolean());
+        if (roles != null && roles.stream().anyMatch(AddressRole::isOne)) {
+            requireLevel(FeatureLevel.ADDRESS_ROLES, "address roles (--send and --consume) require");
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.control.metadata;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
@@ -62,6 +63,12 @@ public final class ClusterCredentials implements Credentials {
         return list().stream()
                 .filter(credential -> credential.tenant().equals(tenant))
                 .findFirst();
+    }
+
+    @Override
+    public Administrators administrators() {
+        refresh();
+        return book.administrators();
     }
 
     @Override
@@ -154,6 +161,11 @@ public final class ClusterCredentials implements Credentials {
     }
 
     /** Returns the serialized credentials, which the first leader writes to the replicated file. */
+    String textOfNewCluster() {
+        return book.textOfNewCluster();
+    }
+
+    /** Returns the serialized credentials. */
     public String text() {
         refresh();
         return book.text();

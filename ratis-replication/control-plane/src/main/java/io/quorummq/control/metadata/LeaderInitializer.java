@@ -60,9 +60,11 @@ public final class LeaderInitializer implements NodeService {
         // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
         // roles, so it starts at the highest level.
         var level = recordLeader(files, levelMax);
-        if (importUsers(level) || files.readAll(ClusterFiles.CREDENTIALS).isEmpty()) {
+        var isFirst = files.readAll(ClusterFiles.CREDENTIALS).isEmpty();
+        if (importUsers(level) || isFirst) {
+            var text = isFirst ? credentials.textOfNewCluster() : credentials.text();
             BackgroundTasks.logFailure(
-                    files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
+                    files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)),
                     "writing the credentials to the replicated files");
         }
     }

@@ -128,20 +128,21 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                 || (needsQueue && !settings.isAutoCreateQueues())) {
             throw NotStoredException.permanent(missing);
         }
+        var queue = QueueConfiguration.of(CompositeAddress.extractQueueName(envelope.address()))
+                .setAddress(name)
+                .setRoutingType(routing);
         var needed = Stream.concat(
                 needsAddress ? Stream.of(CheckType.CREATE_ADDRESS) : Stream.empty(),
-                needsQueue ? Stream.of(CheckType.CREATE_DURABLE_QUEUE) : Stream.empty());
+                needsQueue && !security.mayCreate(user, queue)
+                        ? Stream.of(CheckType.CREATE_DURABLE_QUEUE)
+                        : Stream.empty());
         var lacking = security.missingPermission(user, name, needed.toArray(CheckType[]::new));
         if (lacking.isPresent()) {
             throw NotStoredException.permanent(
                     missing + ", and user " + Accounts.idOf(user) + " lacks permission " + lacking.get());
         }
         if (needsQueue) {
-            create(QueueConfiguration.of(CompositeAddress.extractQueueName(envelope.address()))
-                    .setAddress(name)
-                    .setRoutingType(routing)
-                    .setAutoCreated(true)
-                    .setAutoCreateAddress(true));
+            create(queue.setAutoCreated(true).setAutoCreateAddress(true));
         } else {
             create(() -> {
                 tenants.requireTopicCapacity(name);

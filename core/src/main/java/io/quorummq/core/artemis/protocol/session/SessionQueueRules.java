@@ -70,7 +70,10 @@ record SessionQueueRules(
 
         admission.limits().texts().checkName(name, session.getRemotingConnection());
         admission.limits().texts().checkFilter(name, queue.getFilterString(), session.getRemotingConnection());
-        var isNested = admission.security().owners().isMultiTenant() && CompositeAddress.isFullyQualified(name);
+        // Artemis would take the address from such a name, after the checks below.
+        var security = admission.security();
+        var isNested = CompositeAddress.isFullyQualified(name)
+                && (security.owners().isMultiTenant() || security.hasAddressRole(session.getUsername()));
         // The next leader would not know which tenant owns an address with a random name.
         if (isNested
                 || !names.isQueueVisible(name)
@@ -80,7 +83,8 @@ record SessionQueueRules(
             throw names.notFoundError(name);
         }
         var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
-        temporaryQueues().checkQueue(bare, endsWithConnection);
+        var routing = session.getRoutingTypeFromPrefix(queue.getAddress(), queue.getRoutingType());
+        temporaryQueues().checkQueue(QueueConfiguration.of(bare).setRoutingType(routing), endsWithConnection);
         admission
                 .limits()
                 .queues()

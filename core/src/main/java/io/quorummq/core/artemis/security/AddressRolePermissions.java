@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.security;
+
+import io.quorummq.core.credential.AddressRole;
+import io.quorummq.core.credential.Credential;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.CheckType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Defines the permissions of the {@link AddressRole}s. Besides sending or consuming, they allow what client libraries do
+ * implicitly: auto-creation, and creating and deleting subscriptions.
+ */
+record AddressRolePermissions(Supplier<ActiveMQServer> server) {
+    /**
+     * Returns whether an address role allows the operation. A new queue must also pass {@link #allowCreating}, because
+     * Artemis does not say what kind of queue it checks.
+     *
+     * @param queue null for the management actions, so that they cannot create, change or delete queues
+     */
+    boolean allow(Credential user, CheckType permission, String address, @Nullable String queue) {
+        return switch (permission) {
+            case SEND -> has(user, AddressRole.SEND, address);
+            case CONSUME, BROWSE -> has(user, AddressRole.CONSUME, address);
+            case CREATE_ADDRESS -> uses(user, address) && settingsOf(address).isAutoCreateAddresses();
+            case CREATE_DURABLE_QUEUE, CREATE_NON_DURABLE_QUEUE -> queue != null && uses(user, address);
+            case DELETE_DURABLE_QUEUE, DELETE_NON_DURABLE_QUEUE ->
+                has(user, AddressRole.CONSUME, address) && isSubscription(queue);
+            case DELETE_ADDRESS -> has(user, AddressRole.CONSUME, address) && isAbandoned(address);
+            default -> false;
+        };
+    }
+
+    /** Returns whether the queue is a subscription of a consumer, or the plain queue that auto-creation gives an address. */
+    boolean allowCreating(Credential user, QueueConfiguration queue) {
+        var address = queue.getAddress().toString();
+        var settings = settingsOf(address);
+        var routing = Objects.requireNonNullElse(queue.getRoutingType(), settings.getDefaultQueueRoutingType());
+        if (routing == RoutingType.MULTICAST) {
+            return has(user, AddressRole.CONSUME, address);
+        }
+        return uses(user, address)
+                && settings.isAutoCreateQueues()
+                && queue.getName().equals(queue.getAddress())
+                && queue.isDurable()
+                && !queue.isTemporary()
+                && (queue.getFilterString() == null || queue.getFilterString().isEmpty());
+    }
+
+    /** A sender has no use for a wildcard address, whose queue would collect the messages of others. */
+    private boolean uses(Credential user, String address) {
+        return has(user, AddressRole.CONSUME, address)
+                || (has(user, AddressRole.SEND, address) && !patternOf(address).isWildcard());
+    }
+
+    private boolean has(Credential user, AddressRole kind, String address) {
+        var roles = user.roles();
+        var tenant = user.tenant();
+        return roles != null
+                && roles.stream()
+                        .flatMap(role -> kind.patternIn(role).stream())
+                        .anyMatch(pattern -> covers(tenant.addressOf(tenant.nameOf(pattern)), address));
+    }
+
+    private boolean covers(String pattern, String address) {
+        return pattern.equals(address) || patternOf(pattern).covers(patternOf(address));
+    }
+
+    private boolean isSubscription(@Nullable String name) {
+        var queue = name == null ? null : server.get().locateQueue(name);
+        return queue != null && queue.getRoutingType() == RoutingType.MULTICAST;
+    }
+
+    /** Artemis deletes an auto-created address with its last subscription, in the name of the subscriber. */
+    private boolean isAbandoned(String address) {
+        var known = server.get().getAddressInfo(SimpleString.of(address));
+        try {
+            return known != null && known.isAutoCreated() && !server.get().isAddressBound(address);
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to read the bindings of address " + address, e);
+        }
+    }
+
+    private AddressPattern patternOf(String text) {
+        return new AddressPattern(text, server.get().getConfiguration().getWildcardConfiguration());
+    }
+
+    private AddressSettings settingsOf(String address) {
+        return server.get().getAddressSettingsRepository().getMatch(address);
+    }
+}

@@ -20,7 +20,6 @@ func main() {
 		log.Fatal("Usage: go run main.go send|receive QUEUE URL...")
 	}
 	q := &queue{name: os.Args[2], nodes: os.Args[3:]}
-	q.call("PUT", "", "", http.StatusCreated, http.StatusConflict) // Conflict: the queue exists.
 	if os.Args[1] == "send" {
 		send(q)
 	} else {

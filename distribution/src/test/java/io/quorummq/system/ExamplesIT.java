@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +37,8 @@ final class ExamplesIT {
     /** Reduces the CPU time of Maven and of the Java examples, which run for only a few seconds. */
     private static final String JAVA_OPTIONS = DistributionLauncher.SHORT_LIVED;
 
+    private static final Credential APPLICATION = new Credential("AKIDexamples", "keyOfTheExamples");
+
     private static Path directory;
     private static SingleNodeCluster node;
 
@@ -47,8 +50,28 @@ final class ExamplesIT {
         node.configure("protocols=CORE,[A-Z,]+;", "protocols=CORE,AMQP,STOMP,MQTT;");
         node.start();
         try (var cmq = node.cmq()) {
-            cmq.createQueue("orders", Map.of()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            for (var queue : List.of("orders", "failover.go")) {
+                cmq.createQueue(queue, Map.of()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            }
         }
+        addApplicationUser();
+    }
+
+    /** Creates the restricted user of the manual, which may also use the queues of {@link FailoverPair}. */
+    private static void addApplicationUser() throws Exception {
+        var words = new ArrayList<>(List.of(
+                "credential",
+                "add",
+                APPLICATION.secretId(),
+                "--secret-key=" + APPLICATION.secretKey(),
+                "--send=failover.*",
+                "--consume=failover.*"));
+        Pattern.compile("(--send|--consume) '?([\\w.#]+)")
+                .matcher(read(DOCS.resolve("clients/overview.md")))
+                .results()
+                .forEach(option -> words.add(option.group(1) + "=" + option.group(2)));
+        var added = node.command(words.toArray(String[]::new));
+        assertThat(added.exitCode()).as(added.err()).isZero();
     }
 
     @AfterAll
@@ -327,8 +350,9 @@ final class ExamplesIT {
         var environment = builder.environment();
         environment.merge("JAVA_TOOL_OPTIONS", JAVA_OPTIONS, (inherited, added) -> inherited + " " + added);
         environment.put("QUORUMMQ_HOST", "127.0.0.1");
-        environment.put("QUORUMMQ_SECRET_ID", node.credential().secretId());
-        environment.put("QUORUMMQ_SECRET_KEY", node.credential().secretKey());
+        var login = example.equals("http-api") ? node.credential() : APPLICATION;
+        environment.put("QUORUMMQ_SECRET_ID", login.secretId());
+        environment.put("QUORUMMQ_SECRET_KEY", login.secretKey());
         for (var port : List.of(Port.AMQP, Port.CORE, Port.CMQ)) {
             environment.put("QUORUMMQ_" + port.name() + "_PORT", Integer.toString(node.port(port)));
         }
@@ -356,7 +380,7 @@ final class ExamplesIT {
         private final RunningExample receiver;
 
         FailoverPair(String example, Port port, Function<String, List<String>> programOfRole) throws IOException {
-            queue = "failover-" + example;
+            queue = "failover." + example;
             senderNode = new LossyProxy(node.port(port));
             receiverNode = new LossyProxy(node.port(port));
             sender = start(example, programOfRole.apply("send"), senderNode, port);

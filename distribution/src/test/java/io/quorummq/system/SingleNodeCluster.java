@@ -8,6 +8,7 @@ import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.localcluster.NodeDisk;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -52,6 +53,10 @@ final class SingleNodeCluster implements AutoCloseable {
     /** Returns the connection details for clients. */
     ClusterEndpoints access() {
         return cluster.access();
+    }
+
+    NodeCommandResult command(String... words) throws Exception {
+        return node.command(words);
     }
 
     Credential credential() {

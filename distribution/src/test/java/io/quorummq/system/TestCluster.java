@@ -38,7 +38,7 @@ public record TestCluster(ClusterSettings settings) {
     private static final String CHECKPOINT_SECONDS = "5";
 
     /** Returns a three-node cluster whose files are below the given directory. */
-    static TestCluster in(Path directory) {
+    public static TestCluster in(Path directory) {
         return in(directory, "-Xmx256m");
     }
 

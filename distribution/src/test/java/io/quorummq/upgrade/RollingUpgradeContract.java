@@ -10,6 +10,7 @@ import io.quorummq.config.Port;
 import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
@@ -134,6 +135,11 @@ abstract class RollingUpgradeContract {
         assertThat(levels())
                 .isEqualTo(new ClusterFeatureLevels(former, Map.of("n1", able, "n2", former, "n3", former)));
         transferLeadershipTo(n1);
+        if (former < FeatureLevel.ADDRESS_ROLES) {
+            assertThat(cluster.command(n1, "credential", "add", "restricted", "--send=orders")
+                            .err())
+                    .containsPattern("upgrade all nodes|roles have no effect");
+        }
         install(n2, today);
         assertUpgradedFollowerRelaysToUpgradedLeader();
         // Until the last node is upgraded, every node can still be downgraded.

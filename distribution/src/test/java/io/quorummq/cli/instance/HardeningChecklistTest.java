@@ -165,6 +165,7 @@ final class HardeningChecklistTest {
         assertThat(check("--production")).isOne();
         assertThat(output)
                 .contains("failed key-length: ", "failed credential-roles: ", "  credential weak has", "2 failed")
+                .containsPattern("Credentials with full access: AKID\\w+, weak")
                 .doesNotContain("hunter2");
         assertThat(check("--production", "--skip=key-length,credential-roles")).isZero();
         assertThat(output).contains("0 failed, 2 skipped");

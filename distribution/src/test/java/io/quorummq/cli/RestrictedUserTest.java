@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import static io.quorummq.cli.RestrictedClients.ADD_USER;
+import static io.quorummq.cli.RestrictedClients.USER;
+import static io.quorummq.cli.RestrictedClients.assertDenied;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.config.Port;
+import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.openwire.ClassicClient;
+import io.quorummq.queues.TestNode;
+import io.quorummq.testing.LongGroup;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the user that {@code credential add --send --consume} creates on an instance without security settings. */
+@Tag("slow")
+final class RestrictedUserTest {
+    private static final String DEFAULT_PROTOCOLS = "protocols=CORE,AMQP;";
+    static final String ALL_PROTOCOLS = "protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void userIsRestrictedOverEveryProtocol() throws Exception {
+        try (var node = new TestNode(directory, xml -> xml.replace(DEFAULT_PROTOCOLS, ALL_PROTOCOLS))) {
+            new CliRunner(node).out(ADD_USER);
+
+            new RestrictedClients(node.port(Port.CORE), node.port(Port.CMQ), TestNode.CREDENTIAL).verify(directory);
+
+            try (var classic = ClassicClient.at(
+                            "tcp://127.0.0.1:" + node.port(Port.CORE) + "?jms.watchTopicAdvisories=false")
+                    .createConnection(USER.secretId(), USER.secretKey())) {
+                classic.setClientID("billing");
+                assertDenied(() ->
+                        classic.createSession(false, Session.AUTO_ACKNOWLEDGE).unsubscribe("eu"));
+            }
+            try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + node.port(Port.CORE));
+                    var factory = locator.createSessionFactory();
+                    var core = factory.createSession(USER.secretId(), USER.secretKey(), false, true, true, false, 0)) {
+                for (var routing : RoutingType.values()) {
+                    assertDenied(() -> core.createQueue(
+                            QueueConfiguration.of("orders::tap").setRoutingType(routing)));
+                }
+                assertDenied(() -> core.createQueue(QueueConfiguration.of("billing.us")
+                        .setRoutingType(RoutingType.ANYCAST)
+                        .setFilterString("a=1")));
+                assertDenied(
+                        () -> core.createQueue(QueueConfiguration.of("#::all").setRoutingType(RoutingType.MULTICAST)));
+                assertDenied(() -> core.deleteQueue("billing.eu"));
+                assertDenied(() -> core.createProducer("activemq.management").send(core.createMessage(true)));
+            }
+        }
+    }
+
+    @Test
+    void restrictionClosesConnectionsSurvivesAnExportAndCannotBeLiftedByAccident() throws Exception {
+        try (var node = new TestNode(directory, xml -> xml)) {
+            var shell = new CliRunner(node);
+            var url = "--endpoint=" + node.cmqEndpoints().get(0);
+            shell.out("credential add app --secret-key=key");
+            try (var connection = new JmsConnectionFactory("amqp://127.0.0.1:" + node.port(Port.AMQP))
+                    .createConnection("app", "key")) {
+                var closed = new CompletableFuture<Exception>();
+                connection.setExceptionListener(closed::complete);
+                connection.createSession();
+                shell.out("credential set app --send orders", url);
+                assertThat(closed).succeedsWithin(ShardedCluster.PATIENCE);
+            }
+            for (var option :
+                    List.of("--role=", "--role=shop", "--send=", "--send=orders-*", "--send=a,quorummq-admin")) {
+                shell.runExpecting(2, "credential set app " + option);
+            }
+            shell.out("credential add ops --role quorummq-admin");
+            shell.out("credential add plain");
+            var exported = shell.out("definitions export");
+            List.of("app", "ops", "plain").forEach(user -> shell.out("credential remove " + user));
+
+            shell.withInput(exported).out("definitions import -", url);
+
+            assertThat(shell.out("credential list").lines())
+                    .contains("app roles=quorummq-send:orders", "ops roles=quorummq-admin", "plain");
+        }
+    }
+
+    @Test
+    @LongGroup.Shards
+    void userIsRestrictedOnOtherShards() throws Exception {
+        try (var cluster = new ShardedCluster(directory, 1, 1)) {
+            new BrokerXmlEditor(cluster.home("n1").directory()).replace(DEFAULT_PROTOCOLS, ALL_PROTOCOLS);
+            cluster.start("n1");
+            cluster.command("shard", "split", "--spread", "--yes", "--tenant=default", "--prefix=zz");
+            cluster.command((ADD_USER + " --near=zz").split(" "));
+
+            new RestrictedClients(cluster.port("n1", Port.CORE), cluster.port("n1", Port.CMQ), ShardedCluster.OPERATOR)
+                    .verify(directory);
+        }
+    }
+}

@@ -4,6 +4,7 @@ package io.quorummq.core.plugin;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.thread.CauseChain;
+import io.quorummq.plugin.AddressSyntax;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -27,7 +28,12 @@ public final class Plugins implements AutoCloseable {
      *
      * @throws ConfigurationException if a plugin cannot be loaded or rejects its settings
      */
-    public Plugins(List<PluginDeclaration> declared, Path home, InstantSource clock, LongSupplier nanoTime) {
+    public Plugins(
+            List<PluginDeclaration> declared,
+            Path home,
+            AddressSyntax syntax,
+            InstantSource clock,
+            LongSupplier nanoTime) {
         var own = declared.stream().filter(plugin -> !plugin.isArtemis()).count();
         if (own > PLUGINS_MAX) {
             throw new ConfigurationException("there are " + own + " plugins; allowed: " + PLUGINS_MAX);
@@ -39,12 +45,17 @@ public final class Plugins implements AutoCloseable {
                 var type = folders.load(declaration);
                 var count = counts.merge(type.getSimpleName(), 1, Integer::sum);
                 var plugin = new LoadedPlugin(
-                        type.getSimpleName() + (count == 1 ? "" : "-" + count), declaration, type, home, nanoTime);
+                        type.getSimpleName() + (count == 1 ? "" : "-" + count),
+                        declaration,
+                        type,
+                        home,
+                        syntax,
+                        nanoTime);
                 validate(plugin, clock);
                 all.add(plugin);
             } catch (Exception | LinkageError | AssertionError | ServiceConfigurationError e) {
                 folders.close();
-                throw new ConfigurationException("broker-plugin " + declaration.className() + ": " + reasonOf(e), e);
+                throw errorOf(declaration, e);
             }
         }
     }
@@ -57,13 +68,19 @@ public final class Plugins implements AutoCloseable {
         }
     }
 
+    /** Explains why a plugin could not be created or configured. */
+    public static ConfigurationException errorOf(PluginDeclaration plugin, Throwable failure) {
+        return new ConfigurationException("broker-plugin " + plugin.className() + ": " + reasonOf(failure), failure);
+    }
+
     private static String reasonOf(Throwable failure) {
         var text = Objects.toString(failure.getMessage(), "");
         if (CauseChain.root(failure) instanceof ClassNotFoundException missing) {
-            var name = String.valueOf(missing.getMessage());
-            return name.startsWith("org.apache.activemq.artemis.")
-                    ? "the jar of an Artemis plugin belongs in lib/ itself, not in a folder"
-                    : "class " + name + " was not found; put its jar beside that of the plugin";
+            return "class " + missing.getMessage() + " was not found; put its jar beside that of the plugin";
+        }
+        if (CauseChain.root(failure) instanceof IncompatibleClassChangeError conflict) {
+            return "it needs another version of a library (" + LineSanitizer.of(conflict.toString(), REASON_LENGTH_MAX)
+                    + "); " + LibraryConflicts.REMEDY;
         }
         if (failure instanceof NoSuchMethodException
                 || failure instanceof IllegalAccessException
@@ -73,6 +90,11 @@ public final class Plugins implements AutoCloseable {
         var isExplained = failure instanceof IllegalArgumentException || failure instanceof ConfigurationException;
         return LineSanitizer.of(
                 isExplained && !text.isEmpty() ? text : CauseChain.root(failure).toString(), REASON_LENGTH_MAX);
+    }
+
+    /** Describes the settings that are usable, but probably not what the operator meant. */
+    public List<String> warnings() {
+        return all.stream().flatMap(plugin -> plugin.warnings().stream()).toList();
     }
 
     public List<LoadedPlugin> all() {

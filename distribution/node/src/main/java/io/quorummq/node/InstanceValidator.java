@@ -11,7 +11,6 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.artemis.configuration.ConfigurationCheck;
-import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.memory.MemoryBudget;
@@ -28,6 +27,7 @@ import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -87,6 +87,12 @@ public final class InstanceValidator {
                 usable.ignoredProtocols()
                         .forEach(note -> report.add(ConfigFinding.ignored(usable.file() + ": " + note)));
                 report.addAll(usable.findings());
+                collectErrors(() -> {
+                    try (var plugins = usable.loadPlugins(InstantSource.system())) {
+                        plugins.warnings()
+                                .forEach(text -> report.add(ConfigFinding.warning(usable.file() + ": " + text)));
+                    }
+                });
             });
         }
         if (users != null) {
@@ -131,11 +137,9 @@ public final class InstanceValidator {
             return;
         }
         var domains = UserImport.of(home).domainsOf(configuration);
-        // The command 'create --from' supplies the jars of the new instance in this class loader.
-        var loader = Thread.currentThread().getContextClassLoader();
         for (var module : domains.modules()) {
             if (domains.whySkipped(module).isEmpty()) {
-                collectErrors(() -> JaasDomains.classOf(module, loader));
+                collectErrors(() -> domains.classOf(module));
             }
         }
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
 import org.apache.activemq.artemis.core.protocol.stomp.VersionedStompFrameHandler;
@@ -56,11 +57,16 @@ public final class IncomingBody {
             return router.route(head);
         }
 
-        var storage = session.getStorageManager();
+        return routeAsLarge(session.getStorageManager(), head, file -> BodyEncoder.encode(file, content), router);
+    }
+
+    /** Writes the body to the file of a new large message, and passes that to the router. */
+    public static RoutingStatus routeAsLarge(StorageManager storage, Message head, Body body, Router router)
+            throws Exception {
         var large = storage.createCoreLargeMessage(storage.generateID(), head);
         try {
             try (var file = new BufferedOutputStream(new FileOutput(large), BodyPieces.PIECE_BYTES)) {
-                BodyEncoder.encode(file, content);
+                body.writeTo(file);
             }
             large.toMessage().putLongProperty(Message.HDR_LARGE_BODY_SIZE, StoredBody.length(large.toMessage()));
             return router.route(large.toMessage());
@@ -73,6 +79,9 @@ public final class IncomingBody {
     private static BodyEncoder.@Nullable Content contentOf(Message head, String protocol) {
         if (OpenWire.PROTOCOL.equals(protocol) && head.removeProperty(OpenWire.RAW_BODY) instanceof byte[] body) {
             var isCompressed = Boolean.TRUE.equals(head.removeProperty(OpenWire.COMPRESSED));
+            if (isCompressed) {
+                head.putBooleanProperty(OpenWire.COMPRESSED, true); // OpenWire consumers get it compressed again.
+            }
             return out -> writeOpenWire(head.toCore().getType(), body, isCompressed, out);
         }
         var body = "STOMP".equals(protocol) ? STOMP_BODY.get() : null;
@@ -95,7 +104,7 @@ public final class IncomingBody {
         try (var in = StoredBody.open(raw, isCompressed)) {
             switch (type) {
                 case Message.TEXT_TYPE -> writeText(in, in.readInt(), TextEncoding.OPENWIRE, out);
-                case Message.MAP_TYPE, Message.STREAM_TYPE -> new OpenWireValues(in, out).toCore(type);
+                case Message.MAP_TYPE, Message.STREAM_TYPE -> new OpenWireValues(in, out).toCore(type, false);
                 case Message.BYTES_TYPE -> BodyEncoder.copy(in, length, out);
                 case Message.OBJECT_TYPE -> out.writeSized(in::transferTo);
                 default -> in.transferTo(out);
@@ -107,6 +116,11 @@ public final class IncomingBody {
             throws IOException {
         out.writeByte(DataConstants.NOT_NULL);
         out.writeSized(text -> encoding.convert(in, length, TextEncoding.CORE, text));
+    }
+
+    /** Writes a body in the core encoding. */
+    public interface Body {
+        void writeTo(OutputStream file) throws IOException;
     }
 
     /** Routes a complete message. */

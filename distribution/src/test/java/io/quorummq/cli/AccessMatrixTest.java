@@ -10,6 +10,7 @@ import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.config.Port;
 import io.quorummq.console.ConsoleClient;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.node.EarlierFounding;
 import io.quorummq.queues.TestNode;
 import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.api.RestApi;
@@ -81,7 +82,7 @@ final class AccessMatrixTest {
 
     @Test
     void newInstance(@TempDir Path directory) throws Exception {
-        try (var started = start(directory, " roles=quorummq-admin")) {
+        try (var started = start(directory)) {
             var shell = new CliRunner(started);
             shell.out("tenant create acme");
             var plain = user("plain");
@@ -118,7 +119,8 @@ final class AccessMatrixTest {
 
     @Test
     void upgradedInstanceWhoseFirstCredentialHasNoRole(@TempDir Path directory) throws Exception {
-        try (var started = start(directory, "")) {
+        try (var started = start(directory)) {
+            EarlierFounding.simulate(started.running());
             var plain = user("plain");
             expect(TestNode.CREDENTIAL, ADMINISTRATOR);
             expect(plain, FULL + " console-users");
@@ -132,13 +134,10 @@ final class AccessMatrixTest {
         assertThat(String.join("\n", mismatches)).isEmpty();
     }
 
-    private TestNode start(Path directory, String firstRoles) throws IOException {
+    private TestNode start(Path directory) throws IOException {
         var etc = directory.resolve("home/etc");
-        var first = TestNode.CREDENTIAL;
         node = new TestNode(directory, xml -> {
             try {
-                Files.writeString(
-                        etc.resolve("credential"), first.secretId() + " " + first.secretKey() + firstRoles + "\n");
                 Files.writeString(
                         etc.resolve("login.config"), "activemq { " + TeamLoginModule.class.getName() + " required; };");
             } catch (IOException e) {

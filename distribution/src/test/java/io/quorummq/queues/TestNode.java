@@ -110,6 +110,10 @@ public final class TestNode implements AutoCloseable, InstantSource {
         return ahead;
     }
 
+    public Node running() {
+        return node;
+    }
+
     public InstanceDirectory home() {
         return home;
     }

@@ -13,11 +13,8 @@ import org.jspecify.annotations.Nullable;
 public record Administrators(boolean isUpgraded, @Nullable String substitute) {
     public static final Administrators BY_ROLE = new Administrators(false, null);
 
-    /** The comment that marks the credentials of a cluster that was not upgraded. All releases preserve comments. */
-    static final String MARK = "# Managing users requires the role " + Credential.ADMINISTRATOR + ".";
-
     /** Returns the administrators of an upgraded cluster with these credentials, of which the oldest comes first. */
-    static Administrators ofUpgraded(Collection<Credential> all) {
+    public static Administrators ofUpgraded(Collection<Credential> all) {
         var oldest = all.stream()
                 .filter(Credential::hasFullAccess)
                 .map(Credential::secretId)

@@ -38,17 +38,6 @@ public final class ClusterCredentialStore implements Credentials {
         return Optional.ofNullable(lines.byId().get(secretId));
     }
 
-    @Override
-    public Administrators administrators() {
-        return lines.administrators();
-    }
-
-    /** Returns the text with which a new cluster starts. Only the role administers it, provided that a credential has it. */
-    public String textOfNewCluster() {
-        var needsMark = administrators().isUpgraded() && list().stream().anyMatch(Administrators.BY_ROLE::include);
-        return needsMark ? Administrators.MARK + "\n" + text() : text();
-    }
-
     /** Returns all credentials in the order in which they appear in the text. */
     public List<Credential> list() {
         return List.copyOf(lines.byId().values());

@@ -69,10 +69,6 @@ final class CredentialLines {
         return byId;
     }
 
-    Administrators administrators() {
-        return lines.contains(Administrators.MARK) ? Administrators.BY_ROLE : Administrators.ofUpgraded(byId.values());
-    }
-
     /** Returns the lines without their terminators. */
     List<String> lines() {
         return lines;

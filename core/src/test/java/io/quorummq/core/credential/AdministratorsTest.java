@@ -3,7 +3,6 @@ package io.quorummq.core.credential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,20 +18,8 @@ final class AdministratorsTest {
         var store = new ClusterCredentialStore("test", lines.replace("; ", "\n"));
 
         assertThat(store.list())
-                .filteredOn(store.administrators()::include)
+                .filteredOn(Administrators.ofUpgraded(store.list())::include)
                 .extracting(Credential::secretId)
                 .containsExactly(administrator);
-    }
-
-    @Test
-    void newClusterPromotesNobodyWhenItsLastAdministratorIsRemoved() {
-        var store = new ClusterCredentialStore("test", "first k roles=quorummq-admin\napp k");
-        store.replaceBy(store.textOfNewCluster());
-
-        store.replaceBy(store.without("first"));
-
-        assertThat(store.list())
-                .noneMatch(store.administrators()::include)
-                .noneMatch(store.administrators()::includeInConsole);
     }
 }

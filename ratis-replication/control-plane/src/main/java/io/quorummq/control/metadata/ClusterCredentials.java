@@ -2,6 +2,7 @@
 package io.quorummq.control.metadata;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
@@ -67,8 +68,11 @@ public final class ClusterCredentials implements Credentials {
 
     @Override
     public Administrators administrators() {
-        refresh();
-        return book.administrators();
+        // A replica that does not have the record yet applies the stricter rule.
+        return files.text(ClusterFiles.CONFIGURATION)
+                .filter(text -> LastLeaderRecord.of(text).foundingLevel() < FeatureLevel.FOUNDING_LEVEL)
+                .map(upgraded -> Administrators.ofUpgraded(list()))
+                .orElse(Administrators.BY_ROLE);
     }
 
     @Override
@@ -160,9 +164,12 @@ public final class ClusterCredentials implements Credentials {
         }
     }
 
-    /** Returns the serialized credentials, which the first leader writes to the replicated file. */
+    /** Returns the credentials that the first leader replicates. A seed without an administrator gets one. */
     String textOfNewCluster() {
-        return book.textOfNewCluster();
+        var first = Administrators.ofUpgraded(book.list()).substitute();
+        return first == null
+                ? book.text()
+                : book.changed(first, seed -> seed.withRoles(List.of(Credential.ADMINISTRATOR)));
     }
 
     /** Returns the serialized credentials. */

@@ -62,7 +62,9 @@ public final class LeaderInitializer implements NodeService {
         var level = recordLeader(files, levelMax);
         var isFirst = files.readAll(ClusterFiles.CREDENTIALS).isEmpty();
         if (importUsers(level) || isFirst) {
-            var text = isFirst ? credentials.textOfNewCluster() : credentials.text();
+            var text = isFirst && level >= FeatureLevel.FOUNDING_LEVEL
+                    ? credentials.textOfNewCluster()
+                    : credentials.text();
             BackgroundTasks.logFailure(
                     files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)),
                     "writing the credentials to the replicated files");

@@ -75,6 +75,16 @@ final class ClusterCredentialsTest {
 
         var level = new ReplicatedFeatureLevel(new ClusterFiles(leadership::store), ReplicatedFeatureLevel.OWN);
         assertThat(level.beganAt(ReplicatedFeatureLevel.OWN)).isEqualTo(!isUpgraded);
+        assertThat(credentials.list())
+                .filteredOn(credentials.administrators()::include)
+                .extracting(Credential::secretId)
+                .containsExactly("AKIDfirst");
+
+        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.without("AKIDfirst")))
+                .join();
+        var application = credentials.find("orders").orElseThrow();
+        assertThat(credentials.administrators().include(application)).isEqualTo(isUpgraded);
+        assertThat(credentials.administrators().includeInConsole(application)).isEqualTo(isUpgraded);
     }
 
     @Test
@@ -82,7 +92,10 @@ final class ClusterCredentialsTest {
         becomeLeader(ADMIN, ORDERS);
 
         assertThat(credentials.list())
-                .containsExactly(new Credential("AKIDfirst", "key"), new Credential("orders", "older-password"), ADMIN);
+                .containsExactly(
+                        new Credential("AKIDfirst", "key").withRoles(List.of(Credential.ADMINISTRATOR)),
+                        new Credential("orders", "older-password"),
+                        ADMIN);
         assertThat(new ClusterFiles(leadership::store).text(ClusterFiles.CREDENTIALS))
                 .contains(credentials.text());
     }

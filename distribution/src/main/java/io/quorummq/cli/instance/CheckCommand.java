@@ -105,7 +105,7 @@ public final class CheckCommand implements Callable<Integer> {
             throw new ConfigurationException("the hardening checklist was not checked: "
                     + (count > 0 ? "fix the errors first" : "migrate the instance first"));
         }
-        return hardening.print(new HardeningCheck(home), out) ? 0 : CliErrorHandler.FAILED;
+        return hardening.print(new HardeningCheck(home), out, spec.commandLine().getErr()) ? 0 : CliErrorHandler.FAILED;
     }
 
     /** Applies the command-line overrides and returns an error message if they are invalid for this instance. */

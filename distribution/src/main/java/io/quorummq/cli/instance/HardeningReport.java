@@ -34,7 +34,7 @@ final class HardeningReport {
     }
 
     /** Returns whether the instance passes every item that is not skipped. */
-    boolean print(HardeningCheck check, PrintWriter out) {
+    boolean print(HardeningCheck check, PrintWriter out, PrintWriter err) {
         var failed = 0;
         for (var item : HardeningItem.values()) {
             var reasons = skipped.contains(item) ? List.<String>of() : check.violations(item);
@@ -49,7 +49,7 @@ final class HardeningReport {
         }
         var fullAccess = check.fullAccess();
         if (!fullAccess.isEmpty()) {
-            out.println("Credentials with full access: " + String.join(", ", fullAccess));
+            err.println("Credentials with full access: " + String.join(", ", fullAccess));
         }
         if (!check.acceptsRemoteClients()) {
             out.println("note: All client ports are on loopback. If the node is started with QUORUMMQ_HOST or other"

@@ -48,6 +48,7 @@ final class HardeningChecklistTest {
 
     private InstanceDirectory home;
     private BrokerXmlEditor brokerXml;
+    private StringWriter errors = new StringWriter();
     private String output = "";
 
     /** Creates an instance that passes. It is never started. */
@@ -165,8 +166,8 @@ final class HardeningChecklistTest {
         assertThat(check("--production")).isOne();
         assertThat(output)
                 .contains("failed key-length: ", "failed credential-roles: ", "  credential weak has", "2 failed")
-                .containsPattern("Credentials with full access: AKID\\w+, weak")
                 .doesNotContain("hunter2");
+        assertThat(errors.toString()).containsPattern("Credentials with full access: AKID\\w+, weak");
         assertThat(check("--production", "--skip=key-length,credential-roles")).isZero();
         assertThat(output).contains("0 failed, 2 skipped");
         assertThat(check()).isZero();
@@ -186,12 +187,13 @@ final class HardeningChecklistTest {
 
     private int check(String... options) {
         var out = new StringWriter();
+        errors = new StringWriter();
         var words = Stream.concat(Stream.of("check", home.directory().toString()), Stream.of(options));
         var exitCode = RootCommand.commandLine(new CheckCommand())
                 .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(out, true))
+                .setErr(new PrintWriter(errors, true))
                 .execute(words.toArray(String[]::new));
-        output = out.toString();
+        output = out.toString() + errors;
         return exitCode;
     }
 

@@ -88,10 +88,7 @@ public final class HardeningCheck {
             case TRUSTED_PROXIES -> network.unrestrictedProxies();
             case BROKER_TLS -> network.unverifiedBrokers();
             case PUSH_NETWORKS -> network.sensitivePushTargets();
-            case PERMISSIONS ->
-                when(
-                        !hasSettings && !usesOnlyAddressRoles(),
-                        "there are no <security-settings>, and applications are not restricted with --send or --consume");
+            case PERMISSIONS -> when(!hasSettings && !usesOnlyAddressRoles(), "there are no <security-settings>");
             case CREDENTIAL_ROLES -> credentials(credential -> credential.roles() == null, "has full access");
             case KEY_LENGTH -> credentials(HardeningCheck::hasShortKey, "has a shorter key");
             case KEY_ROTATION -> credentials(credential -> credential.olderKey() != null, "has two valid keys");

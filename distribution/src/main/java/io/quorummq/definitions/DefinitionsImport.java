@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Plans the changes that apply a definitions file to a cluster. All changes are planned before the first one is made. */
@@ -31,8 +32,16 @@ public final class DefinitionsImport {
      * @param caller the ID of the credential in use
      * @param mayExpire whether to allow attributes that would expire existing messages
      * @param deletes whether to delete what the lists of the file lack
+     * @param grantsAdmin whether the role of administrators is meant as such wherever the file has it
+     * @param warnings receives a line for each part of the file that is ignored
      */
-    public record Options(@Nullable String tenant, String caller, boolean mayExpire, boolean deletes) {}
+    public record Options(
+            @Nullable String tenant,
+            String caller,
+            boolean mayExpire,
+            boolean deletes,
+            boolean grantsAdmin,
+            Consumer<String> warnings) {}
 
     private DefinitionsImport(CmqClient client, Options options, @Nullable UserAccess users) {
         this.client = client;
@@ -115,7 +124,7 @@ public final class DefinitionsImport {
             new DeletionPlanner(plan).planDeletions();
         }
         if (users != null && tenant != null) {
-            var planner = new UserImportPlanner(plan, users, tenant, options.caller());
+            var planner = new UserImportPlanner(plan, users, tenant, options);
             plan.planSection(DefinitionSection.USERS, planner::planChanges);
             if (options.deletes()) {
                 planner.planDeletions();

@@ -6,12 +6,13 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the users of a tenant in a definitions file and plans the changes that create, update or delete them. An update
  * never invalidates a key that is currently valid.
  */
-record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, String caller) {
+record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, DefinitionsImport.Options options) {
 
     void planChanges(Definition user) {
         var wanted = new Credential(
@@ -38,9 +39,9 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
                     new CredentialChange(null, false, wanted.secretKey()));
         }
         var roles = User.of(wanted).roles();
-        if (roles != null && !roles.equals(found.roles())) {
+        if (roles != null && !roles.equals(found.roles()) && !withholdsRoles(wanted, found)) {
             Credential.requireAssignable(roles, users.enforcesRoles());
-            if (user.name().equals(caller)
+            if (user.name().equals(options.caller())
                     && !wanted.isUnlimited()
                     && users.registry().isRemote()) {
                 throw new IllegalArgumentException(
@@ -48,6 +49,22 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
             }
             set(user, "roles=" + roles, new CredentialChange(roles, false, null));
         }
+    }
+
+    /**
+     * Returns whether the user's roles are ignored, and warns if so. Release 0.2.0 exported users without roles as administrators,
+     * and its files look like later ones.
+     */
+    private boolean withholdsRoles(Credential wanted, @Nullable User found) {
+        var isWithheld = !options.grantsAdmin()
+                && Set.of(Credential.ADMINISTRATOR).equals(wanted.roles())
+                && (!users.enforcesRoles() || (found != null && found.roles() == null));
+        if (isWithheld) {
+            options.warnings()
+                    .accept("user " + wanted.secretId() + " is not given the role " + Credential.ADMINISTRATOR
+                            + ": add --grant-admin if it is to manage users");
+        }
+        return isWithheld;
     }
 
     private void set(Definition user, String text, CredentialChange change) {
@@ -64,7 +81,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
                 user.name(),
                 older == null ? wanted.secretKey() : older,
                 null,
-                wanted.roles(),
+                withholdsRoles(wanted, null) ? null : wanted.roles(),
                 wanted.tenant(),
                 wanted.target());
         var generated = users.registry().isRemote()
@@ -90,7 +107,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
         }
         for (var user : users.of(tenant)) {
             var id = user.secretId();
-            if (!id.equals(caller)
+            if (!id.equals(options.caller())
                     && plan.wanted().find(DefinitionSection.USERS, id).isEmpty()) {
                 plan.add(
                         ImportPhase.DELETED_USERS,

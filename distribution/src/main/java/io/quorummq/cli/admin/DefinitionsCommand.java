@@ -149,6 +149,10 @@ public final class DefinitionsCommand implements Runnable {
                             description = "Also delete what the lists of the file lack, after showing it and asking")
                     boolean deletes,
             @Option(
+                            names = "--grant-admin",
+                            description = "Grant the role quorummq-admin to all users that have it in the file")
+                    boolean grantsAdmin,
+            @Option(
                             names = "--yes",
                             description =
                                     "Also apply attributes that would expire existing messages, and delete without asking")
@@ -159,8 +163,13 @@ public final class DefinitionsCommand implements Runnable {
             requireNoTenant("a file with tenants");
         }
         return commands.run(spec, (client, out) -> {
-            var options =
-                    new DefinitionsImport.Options(commands.tenant().orElse(null), commands.caller(), yes, deletes);
+            var options = new DefinitionsImport.Options(
+                    commands.tenant().orElse(null),
+                    commands.caller(),
+                    yes,
+                    deletes,
+                    grantsAdmin,
+                    warning -> spec.commandLine().getErr().println(Terminal.printable(warning)));
             var changes = DefinitionsImport.plan(client, wanted, options, isWithoutUsers ? null : users(), random);
             if (!isDry) {
                 confirmDeletions(changes, yes);

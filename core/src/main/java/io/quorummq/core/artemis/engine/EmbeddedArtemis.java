@@ -332,7 +332,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
-        OpenWireDispatcher.interceptor(server).ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
+        OpenWireDispatcher.interceptor(server, server.openWireClients().advisories()::beforeDispatch)
+                .ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         context.part(PluginEngine.class).open(plugins, configuration.shard());
         server.registerBrokerPlugins(rules(unsafe));

@@ -26,10 +26,16 @@ public final class OpenWireCallerTracker {
 
     private final CredentialSecurityManager security;
     private final OpenWireConsumerClientIds consumerIds;
+    private final OpenWireReplyAdvisories advisories;
 
     public OpenWireCallerTracker(ActiveMQServer server, CredentialSecurityManager security) {
         this.security = security;
         this.consumerIds = new OpenWireConsumerClientIds(server, security);
+        this.advisories = new OpenWireReplyAdvisories(security);
+    }
+
+    public OpenWireReplyAdvisories advisories() {
+        return advisories;
     }
 
     /** Returns an interceptor for all OpenWire commands, or an empty result if OpenWire is not on the class path. */
@@ -42,6 +48,7 @@ public final class OpenWireCallerTracker {
             prefixClientId(command, connection);
             if (command.getClass().getSimpleName().equals("ConsumerInfo")) {
                 consumerIds.complete(command, connection);
+                advisories.subscribe(command, connection);
             }
             unsafe.interceptOpenWire(command);
             OpenWireDuplicateBypass.inspect(command);

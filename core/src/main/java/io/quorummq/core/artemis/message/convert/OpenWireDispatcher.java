@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -42,14 +43,23 @@ public final class OpenWireDispatcher {
 
     private OpenWireDispatcher() {}
 
-    /** Returns an interceptor for outgoing commands, or empty if OpenWire is not installed. */
-    public static Optional<BaseInterceptor<?>> interceptor(ActiveMQServer server) {
+    /**
+     * Returns an interceptor for outgoing commands, or empty if OpenWire is not installed.
+     *
+     * @param beforeDispatch sees each delivery first, and may send others ahead of it
+     */
+    public static Optional<BaseInterceptor<?>> interceptor(
+            ActiveMQServer server, BiConsumer<Object, RemotingConnection> beforeDispatch) {
         return OpenWire.interceptor((command, connection) -> {
-            var message = CURRENT.get();
-            if (message == null || !command.getClass().getSimpleName().equals("MessageDispatch")) {
+            if (!command.getClass().getSimpleName().equals("MessageDispatch")) {
                 return true;
             }
+            var message = CURRENT.get();
             CURRENT.remove();
+            beforeDispatch.accept(command, connection);
+            if (message == null) {
+                return true;
+            }
             try {
                 if (server.getRemotingService().getOutgoinInterceptors().stream()
                         .anyMatch(OpenWire::isUserInterceptor)) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.List;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
@@ -82,6 +83,14 @@ record OwnerRequests(RemoteContext context, OwnerSession client) {
                 && found.isExists()
                 && found.getAddress().equals(queue.getAddress())
                 && Objects.equals(found.getFilterString(), queue.getFilterString()))) {
+            if (queue.isTemporary()
+                    && queue.getRoutingType() == RoutingType.MULTICAST
+                    && !TenantResolver.isGeneratedName(queue.getAddress().toString())) {
+                // A missing topic would otherwise become temporary like its first subscription.
+                client.session()
+                        .checkAutoCreate(
+                                QueueConfiguration.of(queue.getAddress()).setRoutingType(RoutingType.MULTICAST));
+            }
             client.session().createQueue(queue);
         }
     }

@@ -110,6 +110,10 @@ record ConsoleExchange(Request request, Response response, Callback callback, St
     }
 
     void respondWithError(int status, @Nullable String sentence) {
+        // Jetty closes a connection whose request body has not arrived, so the client must be told not to reuse it.
+        if (!request.consumeAvailable()) {
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+        }
         respond(status, "text/plain", String.valueOf(sentence).getBytes(UTF_8));
     }
 }

@@ -32,11 +32,14 @@ import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
-/** Checks with the client of each protocol that {@link #USER} can send to {@code orders}, consume {@code billing.#}, and do nothing else. */
+/**
+ * Checks with the client of each protocol that {@link #USER} can send to {@code orders}, consume {@code billing.#}, name a durable
+ * subscription {@code kept}, and do nothing else.
+ */
 record RestrictedClients(int corePort, int httpPort, Credential administrator) {
     static final Credential USER = new Credential("AKIDshop", "keyOfTheShop");
     static final String ADD_USER =
-            "credential add AKIDshop --secret-key=keyOfTheShop --send orders --consume billing.#";
+            "credential add AKIDshop --secret-key=keyOfTheShop --send orders --consume billing.# --consume *.kept";
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final List<String> NOT_WRITABLE = List.of("billing.eu", "DLQ");
@@ -50,10 +53,8 @@ record RestrictedClients(int corePort, int httpPort, Credential administrator) {
     void verify(Path scratch) throws Exception {
         var endpoint = "://127.0.0.1:" + corePort;
         try (var core = new ActiveMQConnectionFactory("tcp" + endpoint)) {
-            for (var client : List.of(
-                    new JmsConnectionFactory("amqp" + endpoint),
-                    core,
-                    ClassicClient.at("tcp" + endpoint + "?jms.watchTopicAdvisories=false"))) {
+            for (var client :
+                    List.of(new JmsConnectionFactory("amqp" + endpoint), core, ClassicClient.at("tcp" + endpoint))) {
                 verifyQueues(client);
                 verifySubscriptionsAndReplies(client);
             }
@@ -93,6 +94,7 @@ record RestrictedClients(int corePort, int httpPort, Credential administrator) {
             assertReceivesBill(wildcard);
             assertReceivesBill(durable);
             session.unsubscribe("kept");
+            assertDenied(() -> session.createDurableSubscriber(session.createTopic("billing.news.eu"), "other"));
 
             var replies = session.createTemporaryQueue();
             session.createProducer(replies).send(session.createTextMessage("bill"));
@@ -101,7 +103,6 @@ record RestrictedClients(int corePort, int httpPort, Credential administrator) {
     }
 
     private void verifyStomp() throws Exception {
-        admin().call("PUT /topics/billing.topic");
         try (var stomp = stomp()) {
             stomp.send("destination:/queue/orders", "STOMP");
             for (var kind : List.of("queue", "topic")) {
@@ -117,7 +118,8 @@ record RestrictedClients(int corePort, int httpPort, Credential administrator) {
                         NOT_READABLE.stream().map("SUBSCRIBE id:1 destination:/queue/"::concat))
                 .toList()) {
             try (var stomp = stomp()) {
-                assertThatThrownBy(() -> stomp.confirm(frame)).hasMessageContaining("ERROR");
+                assertThatThrownBy(() -> stomp.confirm(frame))
+                        .hasMessageContaining(frame.startsWith("SEND") ? "permission" : "ERROR");
             }
         }
     }
@@ -129,6 +131,7 @@ record RestrictedClients(int corePort, int httpPort, Credential administrator) {
     }
 
     private void verifyMqtt() throws Exception {
+        admin().call("PUT /topics/billing.topic");
         var options = new MqttConnectOptions();
         options.setUserName(USER.secretId());
         options.setPassword(USER.secretKey().toCharArray());
@@ -198,7 +201,7 @@ record RestrictedClients(int corePort, int httpPort, Credential administrator) {
 
     private static void inSession(ConnectionFactory client, SessionWork work) throws Exception {
         try (var connection = client.createConnection(USER.secretId(), USER.secretKey())) {
-            connection.setClientID("shop-" + UUID.randomUUID());
+            connection.setClientID("shop" + UUID.randomUUID());
             connection.start();
             work.run(connection.createSession(false, Session.AUTO_ACKNOWLEDGE));
         }

@@ -5,6 +5,7 @@ import static io.quorummq.cli.RestrictedClients.ADD_USER;
 import static io.quorummq.cli.RestrictedClients.USER;
 import static io.quorummq.cli.RestrictedClients.assertDenied;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.BrokerXmlEditor;
@@ -12,16 +13,20 @@ import io.quorummq.openwire.ClassicClient;
 import io.quorummq.queues.TestNode;
 import io.quorummq.testing.LongGroup;
 import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the user that {@code credential add --send --consume} creates on an instance without security settings. */
 @Tag("slow")
@@ -39,12 +44,13 @@ final class RestrictedUserTest {
 
             new RestrictedClients(node.port(Port.CORE), node.port(Port.CMQ), TestNode.CREDENTIAL).verify(directory);
 
-            try (var classic = ClassicClient.at(
-                            "tcp://127.0.0.1:" + node.port(Port.CORE) + "?jms.watchTopicAdvisories=false")
+            try (var classic = ClassicClient.at("tcp://127.0.0.1:" + node.port(Port.CORE))
                     .createConnection(USER.secretId(), USER.secretKey())) {
                 classic.setClientID("billing");
                 assertDenied(() ->
                         classic.createSession(false, Session.AUTO_ACKNOWLEDGE).unsubscribe("eu"));
+                var session = classic.createSession(false, Session.AUTO_ACKNOWLEDGE);
+                assertDenied(() -> session.createConsumer(session.createTopic("ActiveMQ.Advisory.TempQueue")));
             }
             try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + node.port(Port.CORE));
                     var factory = locator.createSessionFactory();
@@ -60,6 +66,75 @@ final class RestrictedUserTest {
                         () -> core.createQueue(QueueConfiguration.of("#::all").setRoutingType(RoutingType.MULTICAST)));
                 assertDenied(() -> core.deleteQueue("billing.eu"));
                 assertDenied(() -> core.createProducer("activemq.management").send(core.createMessage(true)));
+            }
+        }
+    }
+
+    @Test
+    void userCannotShapeOrTakeTheQueuesOfOthers() throws Exception {
+        try (var node = new TestNode(directory, xml -> xml);
+                var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port(Port.CORE))) {
+            new CliRunner(node).out(ADD_USER);
+            try (var shop = factory.createContext(USER.secretId(), USER.secretKey());
+                    var other =
+                            factory.createContext(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey())) {
+                for (var attribute : List.of(
+                        "ring-size=1",
+                        "purge-on-no-consumers=true",
+                        "last-value-key=k",
+                        "max-consumers=0",
+                        "enabled=false",
+                        "auto-delete-message-count=-1")) {
+                    assertDenied(() -> shop.createProducer().send(shop.createQueue("orders?" + attribute), "x"));
+                }
+                other.createConsumer(other.createQueue("orders::warehouse"));
+                assertDenied(() -> shop.createProducer().send(shop.createQueue("orders"), "x"));
+
+                var topic = shop.createTopic("billing.news");
+                assertDenied(() -> shop.createSharedDurableConsumer(topic, "payments"));
+                shop.createSharedConsumer(topic, "payments").close();
+                other.createSharedDurableConsumer(topic, "audit").close();
+                shop.createSharedDurableConsumer(topic, "audit").close();
+                assertDenied(() -> shop.unsubscribe("audit"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "acme"})
+    void classicClientRepliesInATransactionWithoutLearningOtherTemporaryQueues(String tenant) throws Exception {
+        try (var node = new TestNode(directory, xml -> xml.replace(DEFAULT_PROTOCOLS, ALL_PROTOCOLS))) {
+            var shell = new CliRunner(node);
+            shell.out("tenant create acme");
+            shell.out("credential add client --secret-key=key --send jobs --tenant " + tenant);
+            shell.out("credential add server --secret-key=key --consume jobs --tenant " + tenant);
+            var factory = ClassicClient.at("tcp://127.0.0.1:" + node.port(Port.CORE));
+            try (var client = factory.createConnection("client", "key");
+                    var server = factory.createConnection("server", "key");
+                    var later = factory.createConnection("server", "key")) {
+                client.start();
+                server.start();
+                var asking = client.createSession(false, Session.AUTO_ACKNOWLEDGE);
+                var jobs = asking.createQueue(tenant.equals("acme") ? "acme.jobs" : "jobs");
+                var unrelated = asking.createTemporaryQueue();
+                var request = asking.createTextMessage("x".repeat(600_000));
+                request.setJMSReplyTo(asking.createTemporaryQueue());
+                var replies = asking.createConsumer(request.getJMSReplyTo());
+                asking.createProducer(jobs).send(request);
+                var received = (TextMessage) server.createSession(false, Session.AUTO_ACKNOWLEDGE)
+                        .createConsumer(jobs)
+                        .receive(ShardedCluster.PATIENCE.toMillis());
+                assertThat(received.getText()).hasSameSizeAs(request.getText());
+
+                for (var connection : List.of(server, later)) {
+                    var session = connection.createSession(true, Session.SESSION_TRANSACTED);
+                    session.createProducer(received.getJMSReplyTo()).send(session.createMessage());
+                    session.commit();
+                    assertThat(replies.receive(ShardedCluster.PATIENCE.toMillis()))
+                            .isNotNull();
+                    assertThatThrownBy(() -> session.createProducer(unrelated).send(session.createMessage()))
+                            .hasMessageContaining("deleted");
+                }
             }
         }
     }
@@ -87,7 +162,12 @@ final class RestrictedUserTest {
             var exported = shell.out("definitions export");
             List.of("app", "ops", "plain").forEach(user -> shell.out("credential remove " + user));
 
-            shell.withInput(exported).out("definitions import -", url);
+            // The second import finds the users that the first has created.
+            for (var i = 0; i < 2; i++) {
+                shell.withInput(exported).out("definitions import -", url);
+                assertThat(shell.out("credential list").lines()).contains("ops");
+            }
+            shell.withInput(exported).out("definitions import - --grant-admin", url);
 
             assertThat(shell.out("credential list").lines())
                     .contains("app roles=quorummq-send:orders", "ops roles=quorummq-admin", "plain");

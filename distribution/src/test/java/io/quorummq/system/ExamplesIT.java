@@ -66,7 +66,7 @@ final class ExamplesIT {
                 "--secret-key=" + APPLICATION.secretKey(),
                 "--send=failover.*",
                 "--consume=failover.*"));
-        Pattern.compile("(--send|--consume) '?([\\w.#]+)")
+        Pattern.compile("(--send|--consume) '?([\\w.#*-]+)")
                 .matcher(read(DOCS.resolve("clients/overview.md")))
                 .results()
                 .forEach(option -> words.add(option.group(1) + "=" + option.group(2)));

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
@@ -31,7 +34,7 @@ public record TemporaryQueueCreationPolicy(
             var permission = AuthorizationPolicy.permissionToCreate(queue);
             if (!security.mayCreate(user, queue)
                     && !(isGenerated && security.isOnlyExempt(user, permission, address))) {
-                throw denial(permission, address);
+                throw new ActiveMQSecurityException(denial(permission, address).getMessage() + remedy(queue));
             }
         } else if (!queue.isDurable() && !isGenerated) {
             requireRole(CheckType.CREATE_NON_DURABLE_QUEUE, address);
@@ -51,6 +54,22 @@ public record TemporaryQueueCreationPolicy(
         } else if (security.isOnlyExempt(session.getUsername(), CheckType.CREATE_ADDRESS, address)) {
             throw new ActiveMQAMQPNotFoundException("temporary queue " + address + " no longer exists");
         }
+    }
+
+    /** Keeps an address role from creating an application's address that would end with this connection. */
+    public void checkTemporaryAddress(SimpleString address) throws ActiveMQException {
+        if (security.hasAddressRole(session.getUsername())
+                && !security.isGenerated(address)
+                && !address.toString().startsWith(OpenWire.ADVISORY_PREFIX)) {
+            throw denial(CheckType.CREATE_ADDRESS, address);
+        }
+    }
+
+    private static String remedy(QueueConfiguration queue) {
+        return queue.getRoutingType() == RoutingType.MULTICAST
+                ? ". A subscription needs --consume for its topic, and a named one also for its queue "
+                        + queue.getName()
+                : ". With --send or --consume for an address, a user can create only its first queue, with default attributes";
     }
 
     private void requireRole(CheckType permission, SimpleString address) throws ActiveMQException {

@@ -9,9 +9,11 @@ import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.concurrent.Callable;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +96,25 @@ record SessionQueueRules(
             usage.connection().addQueue(name);
         }
         return queue;
+    }
+
+    void admitAddress(SimpleString bare, AddressInfo address, boolean isClaimed) throws ActiveMQException {
+        var isNew = server.getAddressInfo(bare) == null;
+        if (address.isTemporary() && isNew) {
+            temporaryQueues().checkTemporaryAddress(bare);
+        } else if (!isClaimed && !address.isTemporary()) {
+            temporaryQueues().checkPermanentAddress(bare);
+        }
+        admission
+                .limits()
+                .queues()
+                .requireCapacityForAddress(bare, session.getRemotingConnection().getRemoteAddress());
+        if ((isClaimed || address.isTemporary()) && isNew) {
+            usage.connection().addQueue(bare);
+        }
+        if (address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
+            admission.tenants().requireTopicCapacity(bare);
+        }
     }
 
     <T> T createChecked(SimpleString address, Callable<T> make) throws Exception {

@@ -29,6 +29,7 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -271,16 +272,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         }
         var isClaimed = admission.tenants().claim(bare, names.tenant());
         return queueRules.createChecked(bare, () -> {
-            if (!isClaimed && !address.isTemporary()) {
-                queueRules.temporaryQueues().checkPermanentAddress(bare);
-            }
-            admission.limits().queues().requireCapacityForAddress(bare, remotingConnection.getRemoteAddress());
-            if ((isClaimed || address.isTemporary()) && server.getAddressInfo(bare) == null) {
-                usage.connection().addQueue(bare);
-            }
-            if (address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
-                admission.tenants().requireTopicCapacity(bare);
-            }
+            queueRules.admitAddress(bare, address, isClaimed);
             return super.createAddress(isClaimed ? address.setTemporary(true) : address, autoCreated);
         });
     }
@@ -578,12 +570,17 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean noAutoCreateQueue,
             RoutingContext context)
             throws Exception {
-        return IncomingBody.route(this, message, whole -> {
-            var admitted = sendRules.admit(tx, address, routing, whole);
-            return admitted.isEmpty()
-                    ? RoutingStatus.OK
-                    : super.send(tx, admitted.get(), routing, whole, direct, sender, noAutoCreateQueue, context);
-        });
+        try {
+            return IncomingBody.route(this, message, whole -> {
+                var admitted = sendRules.admit(tx, address, routing, whole);
+                return admitted.isEmpty()
+                        ? RoutingStatus.OK
+                        : super.send(tx, admitted.get(), routing, whole, direct, sender, noAutoCreateQueue, context);
+            });
+        } catch (ActiveMQSecurityException denial) {
+            usage.connection().noteRejectedSend(denial);
+            throw denial;
+        }
     }
 
     private OpenTransaction track(Transaction transaction) {

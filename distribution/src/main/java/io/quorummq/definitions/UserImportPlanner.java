@@ -5,25 +5,14 @@ import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
-import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the users of a tenant in a definitions file and plans the changes that create, update or delete them. An update
  * never invalidates a key that is currently valid.
  */
-record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, String caller) {
-
-    private static final List<String> UNLIMITED = List.of(Credential.ADMINISTRATOR);
-
-    /**
-     * Returns a user's effective roles. A user who was never assigned roles has the same permissions as an
-     * administrator.
-     */
-    private static List<String> rolesOf(User user) {
-        return Objects.requireNonNullElse(user.roles(), UNLIMITED);
-    }
+record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, DefinitionsImport.Options options) {
 
     void planChanges(Definition user) {
         var wanted = new Credential(
@@ -49,9 +38,10 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
                     "secretKey (the previous key stays valid)",
                     new CredentialChange(null, false, wanted.secretKey()));
         }
-        var roles = rolesOf(User.of(wanted));
-        if (user.has("roles") && !rolesOf(found).equals(roles) && storesRoles(wanted)) {
-            if (user.name().equals(caller)
+        var roles = User.of(wanted).roles();
+        if (roles != null && !roles.equals(found.roles()) && !withholdsRoles(wanted, found)) {
+            Credential.requireAssignable(roles, users.enforcesRoles());
+            if (user.name().equals(options.caller())
                     && !wanted.isUnlimited()
                     && users.registry().isRemote()) {
                 throw new IllegalArgumentException(
@@ -59,6 +49,22 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
             }
             set(user, "roles=" + roles, new CredentialChange(roles, false, null));
         }
+    }
+
+    /**
+     * Returns whether the user's roles are ignored, and warns if so. Release 0.2.0 exported users without roles as administrators,
+     * and its files look like later ones.
+     */
+    private boolean withholdsRoles(Credential wanted, @Nullable User found) {
+        var isWithheld = !options.grantsAdmin()
+                && Set.of(Credential.ADMINISTRATOR).equals(wanted.roles())
+                && (!users.enforcesRoles() || (found != null && found.roles() == null));
+        if (isWithheld) {
+            options.warnings()
+                    .accept("user " + wanted.secretId() + " is not given the role " + Credential.ADMINISTRATOR
+                            + ": add --grant-admin if it is to manage users");
+        }
+        return isWithheld;
     }
 
     private void set(Definition user, String text, CredentialChange change) {
@@ -69,12 +75,13 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
     }
 
     private void add(Definition user, Credential wanted) {
+        Credential.requireAssignable(wanted.roles(), users.enforcesRoles());
         var older = wanted.olderKey();
         var first = new Credential(
                 user.name(),
                 older == null ? wanted.secretKey() : older,
                 null,
-                storesRoles(wanted) ? wanted.roles() : null,
+                withholdsRoles(wanted, null) ? null : wanted.roles(),
                 wanted.tenant(),
                 wanted.target());
         var generated = users.registry().isRemote()
@@ -83,7 +90,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
         plan.add(
                 ImportPhase.NEW_USERS,
                 "create " + user
-                        + (wanted.roles() == null && storesRoles(wanted) ? " without roles or permissions" : "")
+                        + (wanted.roles() == null && users.enforcesRoles() ? " without roles or permissions" : "")
                         + (user.has("secretKey") ? "" : generated),
                 () -> {
                     users.registry().add(first);
@@ -100,7 +107,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
         }
         for (var user : users.of(tenant)) {
             var id = user.secretId();
-            if (!id.equals(caller)
+            if (!id.equals(options.caller())
                     && plan.wanted().find(DefinitionSection.USERS, id).isEmpty()) {
                 plan.add(
                         ImportPhase.DELETED_USERS,
@@ -108,16 +115,5 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Strin
                         () -> users.registry().remove(id));
             }
         }
-    }
-
-    /**
-     * Returns whether the cluster enforces roles. Fails for a restricted user if it does not, because every user then
-     * has all permissions.
-     */
-    private boolean storesRoles(Credential wanted) {
-        if (!users.enforcesRoles() && !wanted.isUnlimited()) {
-            throw CredentialException.noPermissions();
-        }
-        return users.enforcesRoles();
     }
 }

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
@@ -24,7 +27,16 @@ public record TemporaryQueueCreationPolicy(
      */
     public void checkQueue(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
         var address = queue.getAddress();
-        if (!queue.isDurable() && !(endsWithConnection && security.isGenerated(queue.getName()))) {
+        var user = session.getUsername();
+        var isGenerated = endsWithConnection && security.isGenerated(queue.getName());
+        if (security.hasAddressRole(user)) {
+            // Artemis' own check accepts any queue on the addresses of such a role.
+            var permission = AuthorizationPolicy.permissionToCreate(queue);
+            if (!security.mayCreate(user, queue)
+                    && !(isGenerated && security.isOnlyExempt(user, permission, address))) {
+                throw new ActiveMQSecurityException(denial(permission, address).getMessage() + remedy(queue));
+            }
+        } else if (!queue.isDurable() && !isGenerated) {
             requireRole(CheckType.CREATE_NON_DURABLE_QUEUE, address);
         }
         if (!endsWithConnection && server.getAddressInfo(address) == null) {
@@ -44,12 +56,32 @@ public record TemporaryQueueCreationPolicy(
         }
     }
 
-    private void requireRole(CheckType permission, SimpleString address) throws ActiveMQException {
-        var user = session.getUsername();
-        if (security.isOnlyExempt(user, permission, address)) {
-            var client = session.getRemotingConnection().getRemoteAddress();
-            security.logDenial(user, client, AuthorizationPolicy.name(permission), address.toString());
-            throw ActiveMQMessageBundle.BUNDLE.userNoPermissions(user, permission, address);
+    /** Keeps an address role from creating an application's address that would end with this connection. */
+    public void checkTemporaryAddress(SimpleString address) throws ActiveMQException {
+        if (security.hasAddressRole(session.getUsername())
+                && !security.isGenerated(address)
+                && !address.toString().startsWith(OpenWire.ADVISORY_PREFIX)) {
+            throw denial(CheckType.CREATE_ADDRESS, address);
         }
+    }
+
+    private static String remedy(QueueConfiguration queue) {
+        return queue.getRoutingType() == RoutingType.MULTICAST
+                ? ". A subscription needs --consume for its topic, and a named one also for its queue "
+                        + queue.getName()
+                : ". With --send or --consume for an address, a user can create only its first queue, with default attributes";
+    }
+
+    private void requireRole(CheckType permission, SimpleString address) throws ActiveMQException {
+        if (security.isOnlyExempt(session.getUsername(), permission, address)) {
+            throw denial(permission, address);
+        }
+    }
+
+    private ActiveMQException denial(CheckType permission, SimpleString address) {
+        var user = session.getUsername();
+        var client = session.getRemotingConnection().getRemoteAddress();
+        security.logDenial(user, client, AuthorizationPolicy.name(permission), address.toString());
+        return ActiveMQMessageBundle.BUNDLE.userNoPermissions(user, permission, address);
     }
 }

@@ -2,6 +2,8 @@
 package io.quorummq.control.metadata;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
@@ -62,6 +64,15 @@ public final class ClusterCredentials implements Credentials {
         return list().stream()
                 .filter(credential -> credential.tenant().equals(tenant))
                 .findFirst();
+    }
+
+    @Override
+    public Administrators administrators() {
+        // A replica that does not have the record yet applies the stricter rule.
+        return files.text(ClusterFiles.CONFIGURATION)
+                .filter(text -> LastLeaderRecord.of(text).foundingLevel() < FeatureLevel.FOUNDING_LEVEL)
+                .map(upgraded -> Administrators.ofUpgraded(list()))
+                .orElse(Administrators.BY_ROLE);
     }
 
     @Override
@@ -153,7 +164,15 @@ public final class ClusterCredentials implements Credentials {
         }
     }
 
-    /** Returns the serialized credentials, which the first leader writes to the replicated file. */
+    /** Returns the credentials that the first leader replicates. A seed without an administrator gets one. */
+    String textOfNewCluster() {
+        var first = Administrators.ofUpgraded(book.list()).substitute();
+        return first == null
+                ? book.text()
+                : book.changed(first, seed -> seed.withRoles(List.of(Credential.ADMINISTRATOR)));
+    }
+
+    /** Returns the serialized credentials. */
     public String text() {
         refresh();
         return book.text();

@@ -9,9 +9,11 @@ import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.concurrent.Callable;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +72,10 @@ record SessionQueueRules(
 
         admission.limits().texts().checkName(name, session.getRemotingConnection());
         admission.limits().texts().checkFilter(name, queue.getFilterString(), session.getRemotingConnection());
-        var isNested = admission.security().owners().isMultiTenant() && CompositeAddress.isFullyQualified(name);
+        // Artemis would take the address from such a name, after the checks below.
+        var security = admission.security();
+        var isNested = CompositeAddress.isFullyQualified(name)
+                && (security.owners().isMultiTenant() || security.hasAddressRole(session.getUsername()));
         // The next leader would not know which tenant owns an address with a random name.
         if (isNested
                 || !names.isQueueVisible(name)
@@ -80,7 +85,8 @@ record SessionQueueRules(
             throw names.notFoundError(name);
         }
         var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
-        temporaryQueues().checkQueue(bare, endsWithConnection);
+        var routing = session.getRoutingTypeFromPrefix(queue.getAddress(), queue.getRoutingType());
+        temporaryQueues().checkQueue(QueueConfiguration.of(bare).setRoutingType(routing), endsWithConnection);
         admission
                 .limits()
                 .queues()
@@ -90,6 +96,25 @@ record SessionQueueRules(
             usage.connection().addQueue(name);
         }
         return queue;
+    }
+
+    void admitAddress(SimpleString bare, AddressInfo address, boolean isClaimed) throws ActiveMQException {
+        var isNew = server.getAddressInfo(bare) == null;
+        if (address.isTemporary() && isNew) {
+            temporaryQueues().checkTemporaryAddress(bare);
+        } else if (!isClaimed && !address.isTemporary()) {
+            temporaryQueues().checkPermanentAddress(bare);
+        }
+        admission
+                .limits()
+                .queues()
+                .requireCapacityForAddress(bare, session.getRemotingConnection().getRemoteAddress());
+        if ((isClaimed || address.isTemporary()) && isNew) {
+            usage.connection().addQueue(bare);
+        }
+        if (address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
+            admission.tenants().requireTopicCapacity(bare);
+        }
     }
 
     <T> T createChecked(SimpleString address, Callable<T> make) throws Exception {

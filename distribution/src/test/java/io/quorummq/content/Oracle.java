@@ -135,15 +135,15 @@ final class Oracle {
     private boolean isBody(@Nullable Object sent, @Nullable Object got) {
         var hasTypes =
                 receiver == Wire.AMQP || receiver.isJms() || (receiver == Wire.MQTT && !(sent instanceof String));
-        if (isEmpty(sent)) {
+        if (message.isNearLimit() && receiver == Wire.REST && isEncodingOf(sent, got)) {
+            return true;
+        } else if (isEmpty(sent)) {
             return isEmpty(got)
                     || (sent == null
                             && message.sender() == Wire.CORE
                             && ByteBuffer.allocate(4).equals(got));
         } else if (sent instanceof Scalar scalar && scalar.type().equals("char")) {
             return isBody(Conversions.nearest(sent), got);
-        } else if (message.isNearLimit() && receiver == Wire.REST && isEncodingOf(sent, got)) {
-            return true;
         } else if (sent instanceof Untyped untyped) {
             return receiver == Wire.OPENWIRE
                     || ByteBuffer.wrap(untyped.bytes()).equals(got)

@@ -34,6 +34,10 @@ record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids
             }
         }
         var queue = consumer.getQueue();
+        if (stored.isLargeMessage() && !isDestination(shown.getAddress())) {
+            // Releases before 0.4.0 have replaced some addresses with the AMQP field "to", which can be any text.
+            shown = mutableCopy(stored, shown).setAddress(queue.getAddress());
+        }
         return queue.getRoutingType() == RoutingType.MULTICAST
                         && queue.getName().toString().startsWith(CONSUMER)
                 ? withQueueAddress(queue.getName(), stored, shown)
@@ -50,7 +54,7 @@ record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids
         return named;
     }
 
-    /** Artemis neither delivers nor releases a message whose reply address the Classic library rejects, such as an empty one. */
+    /** Artemis neither delivers nor releases a message with an address that the Classic library rejects, such as an empty one. */
     private static boolean isDestination(Object name) throws ReflectiveOperationException {
         try {
             Class.forName("org.apache.activemq.command.ActiveMQDestination")

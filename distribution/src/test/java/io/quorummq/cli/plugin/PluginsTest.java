@@ -148,6 +148,9 @@ final class PluginsTest {
             assertThatThrownBy(() -> api.send(Protocol.AMQP, Way.SINGLE, "crash"))
                     .hasMessageContaining("the plugin has failed")
                     .hasMessageNotContaining("secret");
+            // This warning ends after a minute, which the sends below can take on a busy machine.
+            await().atMost(ShardedCluster.PATIENCE)
+                    .until(() -> cluster.status().warnings().toString().contains("has failed"));
             try (var connection = cluster.amqp("n1", ShardedCluster.OPERATOR)) {
                 var session = connection.createSession(Session.SESSION_TRANSACTED);
                 var producer = session.createProducer(session.createQueue("here"));
@@ -161,7 +164,7 @@ final class PluginsTest {
 
             await().atMost(ShardedCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(cluster.status().warnings().toString())
-                            .contains("n1: plugin RecordingPlugin has blocked a send", "has failed", "has missed"));
+                            .contains("n1: plugin RecordingPlugin has blocked a send", "has missed"));
             var metrics = new NodeMetrics(cluster.metrics("n1").lines().toList());
             assertThat(metrics.sum("quorummq_plugin_slow{plugin=\"RecordingPlugin\"}"))
                     .isEqualTo(1);

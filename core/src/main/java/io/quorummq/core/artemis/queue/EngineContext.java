@@ -5,6 +5,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.OutboxName;
 import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.artemis.queue.balance.Drops;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.lease.LeaseLimits;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -28,6 +29,7 @@ public final class EngineContext {
     private final MemoryBudget budget;
     private final FeatureLevel level;
     private final UnreadableItems unreadableItems;
+    private final Drops drops = new Drops();
     private List<EnginePart> parts = List.of();
     private volatile boolean serving;
     private volatile boolean isPaused;
@@ -54,6 +56,11 @@ public final class EngineContext {
     /** Returns the registry to which the engine reports the stored items that it cannot read. */
     public UnreadableItems unreadableItems() {
         return unreadableItems;
+    }
+
+    /** Returns the place to which the engine reports every message that it drops. */
+    public Drops drops() {
+        return drops;
     }
 
     /** Returns the memory budget of this engine. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.message.selector.StoredFilter;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
@@ -21,7 +22,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the stored queue filters, diverts and bridges that the engine cannot read until they are deleted. It rejects the
  * sends that would be lost without a queue's filter, or that would bypass an exclusive divert without its filter.
  */
-final class DisabledRoutes implements EnginePart, ActiveMQServerMessagePlugin, ActiveMQServerQueuePlugin {
+final class DisabledRoutes implements EnginePart, SendStep, ActiveMQServerQueuePlugin {
     private static final String QUEUE = "queue";
     private static final String DIVERT = "divert";
     private static final String BRIDGE = "bridge";
@@ -178,8 +178,7 @@ final class DisabledRoutes implements EnginePart, ActiveMQServerMessagePlugin, A
     }
 
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates)
-            throws SendRejectedException {
+    public void beforeStore(Message message, RoutingContext context) throws SendRejectedException {
         if (blocked.isEmpty()) {
             return;
         }

@@ -24,7 +24,6 @@ import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.state.ClientStateLimits;
-import io.quorummq.core.artemis.message.PriorityLimit;
 import io.quorummq.core.artemis.message.convert.OpenWireDispatcher;
 import io.quorummq.core.artemis.message.decode.UnsafeCorePacketGuard;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
@@ -48,20 +47,13 @@ import io.quorummq.core.artemis.queue.catalog.InternalQueueGuard;
 import io.quorummq.core.artemis.queue.catalog.QueueAliases;
 import io.quorummq.core.artemis.queue.catalog.QueueCreationTimes;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
-import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.consumer.BrowserRules;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
-import io.quorummq.core.artemis.queue.deadletter.MirroredDeadLetterPlugin;
-import io.quorummq.core.artemis.queue.deadletter.RoutingOutcomePlugin;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
-import io.quorummq.core.artemis.queue.send.ArrivalTimePlugin;
-import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.DivertCopyPlugin;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
-import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
-import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.reload.ConfigurationReloader;
@@ -219,22 +211,17 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new ConfigurationReloader(server, context, authorization, configuration));
     }
 
-    /**
-     * Returns the plugins that enforce rules on clients independently of the engine's parts. A message passes through
-     * these plugins before the parts route it.
-     */
+    /** Returns the plugins that enforce rules on clients independently of the engine's parts. */
     private List<ActiveMQServerBasePlugin> rules(UnsafeMessageInterceptor unsafe) {
         var federation = new FederationDurabilityPlugin(server);
         return List.of(
-                unsafe,
+                new SendSteps(server, context, sendPolicy, unsafe, federation),
                 new MessageProbe(),
-                new PriorityLimit(),
                 new UnsafeCorePacketGuard(),
                 new SelectorDepthLimit(),
                 new FilterCorrector(),
                 new HttpTunnelCleaner(),
                 new LostConnectionCloser(server),
-                new ProducerRulesPlugin(server, context.queues(), sendPolicy, context.clock()),
                 server.repeatedSends(),
                 server.branches(),
                 server.owners(),
@@ -247,15 +234,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new InternalQueueGuard(),
                 new ExpiryScanPlugin(InstantSource.system()),
                 server.unreadable(),
-                server.requestIds(),
-                new SharedAddressRouter(),
-                new DeletedQueueSendGuard(),
-                new DivertCopyPlugin(),
-                new ArrivalTimePlugin(context.clock()),
-                new RoutingOutcomePlugin(),
-                new MirroredDeadLetterPlugin(),
+                new DivertCopyPlugin(server),
                 federation,
-                new OversizedMessagePlugin(server, context.queues(), federation, context.clock()),
                 incomingFlow,
                 new StompConnectionPlugin(
                         context.part(ResourceLimitEngine.class),

@@ -33,7 +33,10 @@ import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.consumer.SuspendedConsumers;
 import io.quorummq.core.artemis.queue.consumer.UnconvertibleMessagePlugin;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.delay.DelayAwareMirror;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
@@ -95,7 +98,7 @@ import org.jspecify.annotations.Nullable;
  * The Artemis server that the leader runs. It keeps its files in a {@link Storage}, and its queues can hide leased and
  * delayed messages from consumers.
  */
-final class EngineServer extends TenantSessionServer {
+final class EngineServer extends TenantSessionServer implements MessageRouter.Owner, DeadLetters.Owner {
     /** The filter of the placeholder queue that a core client creates for a temporary topic. It matches no messages. */
     private static final SimpleString TEMPORARY_TOPIC = SimpleString.of("_AMQX=-1");
 
@@ -115,6 +118,8 @@ final class EngineServer extends TenantSessionServer {
     private final SuspendedConsumers returning;
     private final OpenWireDuplicateBypass duplicates;
     private final QueueLookup lookup;
+    private final DeadLetters deadLetters;
+    private final MessageRouter router;
     private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
     private final AbandonedTemporaryAddresses abandonedAddresses = new AbandonedTemporaryAddresses(this);
     private final DeliveryAttemptTracker attempts =
@@ -144,6 +149,9 @@ final class EngineServer extends TenantSessionServer {
                         session instanceof TenantSession client && client.restoresRemotely(consumer, queue));
         this.security = security;
         this.context = context;
+        this.deadLetters = new DeadLetters(this, security.owners(), context.level(), context.clock());
+        this.router = new MessageRouter(
+                this, new UnstoredMessages(this, deadLetters::storeUndeliverable, context.drops()::record));
         this.repeatedSends =
                 new DuplicateSendHandler(this, answers, context.budget(), context.clock(), security.owners()::isRemote);
         this.duplicates = new OpenWireDuplicateBypass(
@@ -512,6 +520,16 @@ final class EngineServer extends TenantSessionServer {
     /** Returns the tracker of core consumers whose queue was deleted. */
     SuspendedConsumers returning() {
         return returning;
+    }
+
+    @Override
+    public MessageRouter router() {
+        return router;
+    }
+
+    @Override
+    public DeadLetters deadLetters() {
+        return deadLetters;
     }
 
     UnconvertibleMessagePlugin unreadable() {

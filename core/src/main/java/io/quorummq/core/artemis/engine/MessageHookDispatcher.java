@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Invokes each message hook only on the plugins that override it. Artemis calls eight hooks on about fifteen plugins
+ * Invokes each message hook only on the plugins that override it. Artemis calls eight hooks on every plugin
  * for every message, and most of those calls end in a chain of empty default methods.
  */
 final class MessageHookDispatcher {
@@ -92,7 +92,7 @@ final class MessageHookDispatcher {
         return true;
     }
 
-    private static void handleFailure(ActiveMQServerMessagePlugin plugin, Throwable failure) throws ActiveMQException {
+    static void handleFailure(Object plugin, Throwable failure) throws ActiveMQException {
         if (failure instanceof ActiveMQException refusal) {
             throw refusal;
         }

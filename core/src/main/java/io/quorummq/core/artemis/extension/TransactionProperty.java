@@ -8,7 +8,7 @@ public enum TransactionProperty {
     PAGED_ADDRESSES,
     XA_TENANT,
     SPLIT_BRANCH,
-    IS_STORED,
+    LAST_MOVE,
     HOP_COUNT,
     REMOTE_ACKS,
     IS_POSTPONED,

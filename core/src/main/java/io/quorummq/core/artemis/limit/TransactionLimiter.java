@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
@@ -31,7 +32,7 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /** Limits the number and memory of client transactions, both local and XA. */
-public final class TransactionLimiter implements ActiveMQServerMessagePlugin, ActiveMQServerResourcePlugin {
+public final class TransactionLimiter implements SendStep, ActiveMQServerMessagePlugin, ActiveMQServerResourcePlugin {
     private static final int PROPERTY = TransactionProperty.OPEN_TRANSACTION.index();
 
     /**
@@ -127,8 +128,7 @@ public final class TransactionLimiter implements ActiveMQServerMessagePlugin, Ac
 
     /** Charges a routed message to its transaction. Also called for the copies that diverts and subscriptions route. */
     @Override
-    public void afterMessageRoute(
-            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {
+    public void afterStore(Message message, RoutingContext context, RoutingStatus result) {
         var tx = context.getTransaction();
         if (tx == null || !(tx.getProperty(PROPERTY) instanceof OpenTransaction tracked)) {
             return;

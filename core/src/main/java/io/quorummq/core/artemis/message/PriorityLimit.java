@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message;
 
+import io.quorummq.core.artemis.extension.SendStep;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.RoutingContext;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 
 /** Keeps the priority of every message between 0 and 9. Artemis accepts others, and then fails to add the message to its queue. */
-public final class PriorityLimit implements ActiveMQServerMessagePlugin {
+public final class PriorityLimit implements SendStep {
     /** Corrects a message that was sent or loaded. */
     public static void applyTo(Message message) {
         var priority = message.getPriority();
@@ -19,7 +19,7 @@ public final class PriorityLimit implements ActiveMQServerMessagePlugin {
     }
 
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+    public void beforeStore(Message message, RoutingContext context) {
         applyTo(message);
     }
 }

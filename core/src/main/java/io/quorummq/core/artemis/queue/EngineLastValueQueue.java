@@ -3,22 +3,33 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
+import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.QueueFactory;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Extends Artemis' last-value queue with the operator's pause, a quarantine, and selectors that run in linear time. */
+/** Extends Artemis' last-value queue with the operator's pause, a quarantine, safe moves and linear-time selectors. */
 final class EngineLastValueQueue extends LastValueQueue implements PausableQueue, QuarantiningQueue, ReadAheadOverhead {
     private final Quarantine quarantine;
+    private final MoveGuard moves;
+    private final ActiveMQServer server;
     private final boolean isPausedByEngine;
     private volatile boolean isPausedByOperator;
 
@@ -42,6 +53,8 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
                 server,
                 factory);
         this.isPausedByEngine = context.pauses(configuration);
+        this.server = server;
+        this.moves = new MoveGuard(this, server, InstantSource.system());
         this.quarantine = new Quarantine(this, server, context);
     }
 
@@ -104,6 +117,84 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
             throw new IllegalStateException("failed to delete the unreadable messages of queue " + getName(), e);
         }
         return discarded;
+    }
+
+    @Override
+    public void acknowledge(
+            @Nullable Transaction tx,
+            MessageReference ref,
+            AckReason reason,
+            @Nullable ServerConsumer consumer,
+            boolean delivering)
+            throws Exception {
+        if (!moves.keeps(tx, ref, reason, delivering)) {
+            super.acknowledge(tx, ref, reason, consumer, delivering);
+        }
+    }
+
+    /** Works like {@link GateQueue#checkRedelivery}. */
+    @Override
+    public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
+            throws Exception {
+        var attempts = server.getAddressSettingsRepository()
+                .getMatch(getAddress().toString())
+                .getMaxDeliveryAttempts();
+        var deliveries = ref.getDeliveryCount();
+        if (attempts <= 0 || deliveries < attempts || isInternalQueue()) {
+            return super.checkRedelivery(ref, timeBase, ignoreDelay);
+        }
+        var deadLetters = DeadLetters.of(server);
+        if (deadLetters.moveDelivered(this, ref, deadLetters.targets().of(this), DeadLetters.exhausted(ref))) {
+            return new Pair<>(false, true);
+        }
+        // Artemis discards a message that has no attempt left.
+        ref.setDeliveryCount(attempts - 1);
+        try {
+            return super.checkRedelivery(ref, timeBase, ignoreDelay);
+        } finally {
+            ref.setDeliveryCount(deliveries);
+        }
+    }
+
+    /** Artemis would return the message without its key, and then delete it as replaced. */
+    @Override
+    public synchronized void cancel(MessageReference ref, long timeBase) throws Exception {
+        if (checkRedelivery(ref, timeBase, false).getA() && !isNonDestructive()) {
+            addSorted(List.of(ref), false);
+        }
+    }
+
+    @Override
+    public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
+        return moves.runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id));
+    }
+
+    @Override
+    public int sendMessagesToDeadLetterAddress(@Nullable Filter filter) throws Exception {
+        return moves.run(Origin.OTHER, filter, super::sendMessagesToDeadLetterAddress);
+    }
+
+    @Override
+    public boolean moveReference(long id, SimpleString target, Binding binding, boolean unique) throws Exception {
+        return moves.runForOne(Origin.MOVE, () -> super.moveReference(id, target, binding, unique));
+    }
+
+    @Override
+    public int moveReferences(
+            int batch, @Nullable Filter filter, SimpleString target, boolean unique, int count, Binding binding)
+            throws Exception {
+        return moves.run(
+                Origin.MOVE, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
+    }
+
+    @Override
+    public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
+        return moves.run(Origin.RETRY, filter, some -> super.retryMessages(some, count));
+    }
+
+    @Override
+    public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
+        return moves.deadLetter(tx, ref);
     }
 
     @Override

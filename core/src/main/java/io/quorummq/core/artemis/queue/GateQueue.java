@@ -4,8 +4,8 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterSource;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
@@ -15,6 +15,7 @@ import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.group.OrderedGroups;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.queue.lease.RollbackWrites;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.trace.QueueTrace;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
@@ -74,6 +75,7 @@ public final class GateQueue extends QueueImpl
     private final QueueTrace trace;
     private final OrderedGroups groups;
     private final Quarantine quarantine;
+    private final MoveGuard moves;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
     private final MessageTransit transit = new MessageTransit();
@@ -105,6 +107,7 @@ public final class GateQueue extends QueueImpl
                 factory);
         this.server = server;
         this.isPausedByEngine = context.pauses(configuration);
+        this.moves = new MoveGuard(this, server, context.clock());
         this.quarantine = new Quarantine(this, server, context);
         this.registry = context.queues();
         this.rules = context.rulesAt(getAddress());
@@ -121,12 +124,13 @@ public final class GateQueue extends QueueImpl
         this.leases = new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
         this.purger = new QueuePurger(this, storage, delays, branches, context.unreadableItems());
-        var deadLetters = new DeadLetterMover(server, context.clock());
+        var deadLetters = DeadLetters.of(server);
         this.evictor = new MessageEvictor(this, rules, deadLetters, isPausedByEngine);
         this.redelivery = new RedeliveryHandler(this, rules, deadLetters, leases, delays, server, context);
         this.receiver = new LongPollConsumer(this, server, new BodySizeLimit(context.budget()));
     }
 
+    @Override
     public QueueRules rules() {
         return rules;
     }
@@ -396,6 +400,9 @@ public final class GateQueue extends QueueImpl
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
+        if (moves.keeps(tx, ref, reason, delivering)) {
+            return;
+        }
         var lease = table.isEmpty() || isNonDestructive() ? Optional.<Lease>empty() : table.lease(ref.getMessageID());
         // A transaction also keeps an ordered group blocked until the deletion is durable.
         if (lease.isPresent() && (ref.isPaged() || groups.isOn()) && tx == null) {
@@ -479,51 +486,40 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
-        return redelivery.runAsAdministrator(() -> super.sendMessageToDeadLetterAddress(id));
+        return moves.runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id));
     }
 
     @Override
-    public int sendMessagesToDeadLetterAddress(Filter filter) throws Exception {
-        return redelivery.runAsAdministrator(
-                () -> super.sendMessagesToDeadLetterAddress(MessageProbe.readable(filter)));
+    public int sendMessagesToDeadLetterAddress(@Nullable Filter filter) throws Exception {
+        return moves.run(Origin.OTHER, filter, super::sendMessagesToDeadLetterAddress);
+    }
+
+    @Override
+    public boolean moveReference(long id, SimpleString target, Binding binding, boolean unique) throws Exception {
+        return moves.runForOne(Origin.MOVE, () -> super.moveReference(id, target, binding, unique));
     }
 
     @Override
     public int moveReferences(
-            int flushLimit,
-            @Nullable Filter filter,
-            SimpleString target,
-            boolean rejectDuplicates,
-            int count,
-            Binding binding)
+            int batch, @Nullable Filter filter, SimpleString target, boolean unique, int count, Binding binding)
             throws Exception {
-        return super.moveReferences(
-                flushLimit, MessageProbe.readable(filter), target, rejectDuplicates, count, binding);
+        return moves.run(
+                Origin.MOVE, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
     }
 
-    /**
-     * Dead-letters a message that a consumer rejects (possibly in a transaction, as with OpenWire) or that an
-     * administrator sends to the dead-letter address.
-     */
+    @Override
+    public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
+        return moves.run(Origin.RETRY, filter, some -> super.retryMessages(some, count));
+    }
+
     @Override
     public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
-        if (tx == null || !redelivery.isAdministratorRequest()) {
-            return purger.deleteIfCleared(ref, true) || redelivery.reject(ref);
-        }
-        redelivery.requireDeadLetters(ref);
-        beforeDeadLetter(ref, "by an administrator");
-        return super.sendToDeadLetterAddress(tx, ref);
+        return purger.deleteIfCleared(ref, true) || moves.deadLetter(tx, ref);
     }
 
     @Override
     public void beforeDeadLetter(MessageReference ref, String detail) {
         evictor.recordDeadLetter(ref, detail);
-    }
-
-    /** Sends the message to the dead-letter queue that Artemis auto-creates for this queue. */
-    boolean sendToOwnDeadLetterQueue(MessageReference ref) throws Exception {
-        beforeDeadLetter(ref, RedeliveryHandler.reason(ref));
-        return super.sendToDeadLetterAddress(null, ref);
     }
 
     /**

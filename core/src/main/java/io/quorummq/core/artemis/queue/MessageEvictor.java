@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.trace.TraceStage;
 import java.util.ArrayDeque;
@@ -25,11 +26,11 @@ public final class MessageEvictor {
 
     private final GateQueue queue;
     private final QueueRules rules;
-    private final DeadLetterMover deadLetters;
+    private final DeadLetters deadLetters;
     private final boolean isPaused;
     private final AtomicLong deadLettered = new AtomicLong();
 
-    MessageEvictor(GateQueue queue, QueueRules rules, DeadLetterMover deadLetters, boolean isPaused) {
+    MessageEvictor(GateQueue queue, QueueRules rules, DeadLetters deadLetters, boolean isPaused) {
         this.isPaused = isPaused;
         this.queue = queue;
         this.rules = rules;
@@ -142,7 +143,8 @@ public final class MessageEvictor {
             return removeTooOld(ref);
         }
         var target = rules.deadLetterByCount(ref);
-        return target.isPresent() && deadLetters.move(queue, ref, target.get(), RedeliveryHandler.reason(ref), false);
+        return target.isPresent()
+                && deadLetters.move(queue, ref, Target.queue(target.get()), DeadLetters.exhausted(ref), false);
     }
 
     /**
@@ -153,7 +155,7 @@ public final class MessageEvictor {
     private boolean removeTooOld(MessageReference ref) throws Exception {
         var target = rules.deadLetterByAge();
         if (target.isPresent()) {
-            return deadLetters.move(queue, ref, target.get(), "too old", false);
+            return deadLetters.move(queue, ref, Target.queue(target.get()), "too old", false);
         }
         queue.acknowledge(null, ref, AckReason.EXPIRED, null, false);
         return true;

@@ -5,7 +5,7 @@ import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.message.unreadable.MessageRecords;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.queue.UnreadableKind;
 import java.util.List;
@@ -20,7 +20,6 @@ import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 
@@ -149,7 +148,7 @@ public final class Quarantine {
         if (entry.isEmpty()) {
             return Retry.NOT_FOUND;
         }
-        if (new DeadLetterMover(server, context.clock()).wouldDrop(queue.getAddress())) {
+        if (MessageRouter.of(server).wouldDrop(queue.getAddress())) {
             throw new ActiveMQAddressFullException("queue " + queue.getName() + " is full and would drop the message");
         }
         var copy = MessageRecords.decodeAgain(entry.get().ref().getMessage(), server.getStorageManager());
@@ -192,8 +191,6 @@ public final class Quarantine {
         }
         copy.setAddress(queue.getAddress());
         MessageMapper.stamp(copy, context.now());
-        var routing = new RoutingContextImpl(tx);
-        routing.addQueue(queue.getAddress(), queue);
-        server.getPostOffice().processRoute(copy, routing, false);
+        MessageRouter.of(server).append(copy, List.of(queue), tx);
     }
 }

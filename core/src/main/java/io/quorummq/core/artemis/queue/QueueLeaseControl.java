@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.lease.UnreadMessageRemover;
@@ -99,8 +98,7 @@ public final class QueueLeaseControl implements LeaseControl {
             if (queue.table().leaseOwnedBy(handle.value(), now).isEmpty()) {
                 return invalid(operation);
             }
-            var mover =
-                    new ReceiverDeadLetterMover(queue, new DeadLetterMover(server, context.clock()), reason, client);
+            var mover = new ReceiverDeadLetterMover(queue, server, reason, client);
             mover.requireTarget();
             // Claim first: an unread message can be read at any moment, but a message in memory stays there.
             var unread = queue.leases().claimUnread(handle.value());

@@ -3,13 +3,14 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
-import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
 /**
  * Dead-letters one leased message at the request of its receiver. The target is that of the queue's dead-letter policy
@@ -17,9 +18,8 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
  */
 final class ReceiverDeadLetterMover {
     private final GateQueue queue;
-    private final DeadLetterMover deadLetters;
-    private final Optional<SimpleString> policyTarget;
-    private final AddressSettings settings;
+    private final ActiveMQServer server;
+    private final Optional<Target> target;
     private final String reason;
     private final String client;
 
@@ -28,24 +28,21 @@ final class ReceiverDeadLetterMover {
      *
      * @param client the receiver's name in message traces
      */
-    ReceiverDeadLetterMover(GateQueue queue, DeadLetterMover deadLetters, String reason, String client) {
+    ReceiverDeadLetterMover(GateQueue queue, ActiveMQServer server, String reason, String client) {
         this.queue = queue;
-        this.deadLetters = deadLetters;
-        this.policyTarget = queue.rules().deadLetterTarget();
-        this.settings = queue.redelivery().settings();
+        this.server = server;
+        this.target = DeadLetters.of(server).targets().of(queue);
         this.reason = reason;
         this.client = client;
     }
 
     /** Fails if the queue has no dead-letter queue, or if that queue would drop the message. */
     void requireTarget() throws Exception {
-        if (policyTarget.isEmpty()
-                && (!deadLetters.hasDeadLetterDestination(settings)
-                        || queue.getAddress().equals(settings.getDeadLetterAddress()))) {
+        if (target.isEmpty()) {
             throw CmqError.NO_DEAD_LETTER_QUEUE.because(
                     "queueName", queue.getName(), "a queue with a dead-letter policy or a dead-letter-address");
         }
-        if (deadLetters.wouldDrop(target())) {
+        if (MessageRouter.of(server).wouldDrop(target.get().address())) {
             throw rejected();
         }
     }
@@ -63,16 +60,11 @@ final class ReceiverDeadLetterMover {
     }
 
     private boolean tryMove(MessageReference ref) throws Exception {
-        return policyTarget.isPresent()
-                ? deadLetters.move(queue, ref, policyTarget.get(), reason, false)
-                : deadLetters.moveLeasedAsConfigured(queue, ref, settings, reason);
-    }
-
-    private SimpleString target() {
-        return policyTarget.orElseGet(settings::getDeadLetterAddress);
+        return DeadLetters.of(server).move(queue, ref, target.orElseThrow(), reason, false);
     }
 
     private CmqException rejected() {
-        return CmqError.DEAD_LETTER_REJECTED.because("deadLetterQueue", target());
+        return CmqError.DEAD_LETTER_REJECTED.because(
+                "deadLetterQueue", target.orElseThrow().address());
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
@@ -30,7 +31,6 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.RefsOperation;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerResourcePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * the paged messages of a transaction are. A branch is tracked from before its prepare is written until its outcome is
  * durable, so after the engine has stopped, every branch that is prepared in the journal is known here.
  */
-final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, ActiveMQServerMessagePlugin {
+final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, SendStep {
     private static final int BRANCH = TransactionProperty.SPLIT_BRANCH.index();
 
     /** Covers the time until a login's move or a split has closed the connections. */
@@ -96,7 +96,7 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, Activ
     }
 
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+    public void beforeStore(Message message, RoutingContext context) {
         var tx = context.getTransaction();
         if (tx != null && tx.getXid() != null && tx.getProperty(BRANCH) instanceof Branch branch) {
             branch.involve(context.getAddress(message));

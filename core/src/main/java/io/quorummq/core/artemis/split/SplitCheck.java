@@ -2,9 +2,9 @@
 package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.configuration.DataShardSettings;
-import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.artemis.tenant.MatchedNames;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the reasons why a tenant, or a range of its names, cannot be separated from the rest of an engine. */
-public final class SplitCheck implements EnginePart {
+public final class SplitCheck implements SendStep.Provider {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCheck.class);
 
     private final ActiveMQServer server;
@@ -53,6 +53,11 @@ public final class SplitCheck implements EnginePart {
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
         return List.of(branches);
+    }
+
+    @Override
+    public SendStep sendStep() {
+        return branches;
     }
 
     /** Warns about a feature that would have prevented the default tenant's split, but was configured after it. */

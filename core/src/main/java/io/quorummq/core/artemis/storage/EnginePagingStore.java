@@ -9,7 +9,9 @@ import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PageSummary;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.memory.MemoryBudget.Share;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -139,7 +141,21 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
         if (tx != null) {
             PageCounterOrder.updateCountersFirst(tx);
         }
-        var credits = super.page(message, tx, queues, paged -> prepare(paged, tx, decorator), useFlowControl);
+        var isWritten = new boolean[1];
+        var credits = super.page(
+                message,
+                tx,
+                queues,
+                paged -> {
+                    isWritten[0] = true;
+                    return prepare(paged, tx, decorator);
+                },
+                useFlowControl);
+        if (credits >= 0 && !isWritten[0]) {
+            var addresses = new ArrayList<>(addressesThatDropped(message));
+            addresses.add(getAddress());
+            message.setUserContext(DroppedAt.class, new DroppedAt(addresses));
+        }
         if (!message.isLargeMessage()) {
             // Artemis would also drop the message for the other addresses that match, which are not full.
             message.setDropped(false);
@@ -399,6 +415,22 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
 
     protected boolean isDestroyed() {
         return isDestroyed;
+    }
+
+    private record DroppedAt(List<SimpleString> addresses) {}
+
+    /** Returns the full addresses that have dropped the message, which Artemis reports as stored. */
+    public static List<SimpleString> addressesThatDropped(Message message) {
+        return message.getUserContext(DroppedAt.class) instanceof DroppedAt dropped ? dropped.addresses() : List.of();
+    }
+
+    /** Returns whether the address is full and would fail the transaction of a message that arrives now. */
+    public boolean rejectsMessages() {
+        return switch (getAddressFullMessagePolicy()) {
+            case FAIL -> isFull();
+            case PAGE -> isPageFull() && getPageFullMessagePolicy() == PageFullMessagePolicy.FAIL;
+            case DROP, BLOCK -> false;
+        };
     }
 
     /** Returns whether Artemis would accept a message that arrives now and then drop it. */

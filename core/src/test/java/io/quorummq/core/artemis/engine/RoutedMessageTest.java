@@ -29,10 +29,10 @@ final class RoutedMessageTest {
             };
             message.setAddress("orders");
             var tx = new TransactionImpl(server.getStorageManager());
-            server.repeatedSends().beforeMessageRoute(message, new RoutingContextImpl(tx), false, false);
+            server.repeatedSends().beforeStore(message, new RoutingContextImpl(tx));
             searches.set(0);
 
-            server.repeatedSends().afterSend(null, tx, message, false, false, RoutingStatus.OK);
+            server.repeatedSends().afterSend(null, tx, message, RoutingStatus.OK);
 
             assertThat(searches).hasValue(0);
         }

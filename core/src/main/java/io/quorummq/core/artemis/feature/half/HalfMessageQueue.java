@@ -8,6 +8,10 @@ import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
@@ -239,7 +243,6 @@ final class HalfMessageQueue implements HalfMessages {
         message.setMessageID(id);
         message.setAddress(queue.getAddress());
         MessageMapper.setVisibleId(message, id, new MessageId(half.id));
-        MessageMapper.stamp(message, clock.millis());
         if (half.delayMillis > 0) {
             message.setScheduledDeliveryTime(clock.millis() + half.delayMillis);
         }
@@ -249,21 +252,22 @@ final class HalfMessageQueue implements HalfMessages {
             message.setExpiration(message.getExpiration() + clock.millis() - prepared);
         }
         MessageEncoding.update(message);
+        RoutingOutcome outcome;
         try {
             var isDelayed = MessageMapper.dueMillis(message) > clock.millis();
             policy.check(SendPath.HALF_COMMIT, ApiSend.forward(queue, List.of(message), isDelayed));
             var toQueue = new RoutingContextImpl(tx)
                     .setRoutingType(RoutingType.ANYCAST)
                     .setDuplicateDetection(false);
-            server.getPostOffice()
-                    .route(
-                            LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager()),
-                            toQueue,
-                            false);
+            var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
+            outcome = MessageRouter.of(server).route(stored, Origin.HALF_MESSAGE, toQueue);
         } catch (CmqException | ActiveMQAddressFullException full) {
             throw CmqError.CONFIRMATION_FAILED.naming(String.valueOf(full.getMessage()));
         }
         DeletedQueueSendGuard.requireOpen(queue);
+        if (outcome instanceof NotStored failure) {
+            throw CmqError.CONFIRMATION_FAILED.naming(failure.describe());
+        }
     }
 
     @Override
@@ -370,15 +374,15 @@ final class HalfMessageQueue implements HalfMessages {
         var asked = write(due, tx -> {
             for (var half : due) {
                 journal.storeCheckBack(tx, half);
-                server.getPostOffice()
+                MessageRouter.of(server)
                         .route(
                                 JmsHalfMessageHandler.query(
                                                 half,
                                                 queue,
                                                 server.getStorageManager().generateID())
                                         .setAddress(replies.getAddress()),
-                                new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST),
-                                false);
+                                Origin.OTHER,
+                                new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST));
             }
         });
         BackgroundTasks.logFailure(asked, "check-backs to " + replies.getName());

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.Audit;
+import io.quorummq.core.artemis.extension.SendStep;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -10,7 +11,6 @@ import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Writes audit log entries for queues that JMS and AMQP clients delete, and for changes that they request through
  * Artemis' management API.
  */
-record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueuePlugin, ActiveMQServerMessagePlugin {
+record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueuePlugin, SendStep {
     private static final Pattern READS = Pattern.compile("(get|is|list|count|browse|peek).*");
 
     @Override
@@ -36,13 +36,7 @@ record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueu
     }
 
     @Override
-    public void afterSend(
-            ServerSession session,
-            @Nullable Transaction tx,
-            Message message,
-            boolean direct,
-            boolean noAutoCreateQueue,
-            RoutingStatus result) {
+    public void afterSend(ServerSession session, @Nullable Transaction tx, Message message, RoutingStatus result) {
         if (!managementAddress.equals(message.getAddressSimpleString())) {
             return;
         }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the queues and addresses that the settings in effect declare or refer to. */
@@ -34,6 +35,11 @@ final class ConfiguredNames {
             names.add(settings.getDeadLetterAddress());
             names.add(settings.getExpiryAddress());
         }
-        return names.stream().filter(Objects::nonNull).map(String::valueOf).collect(Collectors.toSet());
+        return names.stream()
+                .filter(Objects::nonNull)
+                .map(String::valueOf)
+                .flatMap(name ->
+                        Stream.of(CompositeAddress.extractAddressName(name), CompositeAddress.extractQueueName(name)))
+                .collect(Collectors.toSet());
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
-import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -14,7 +14,6 @@ import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.TopicBroker;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -23,14 +22,13 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 
 /**
  * Holds the state of running management operations, such as moves of messages between queues, and provides each
  * operator with a view of the broker that is restricted to their permissions.
  */
-public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePlugin {
+public final class ManagementEngine implements SendStep.Provider, ActiveMQServerQueuePlugin {
     private final ActiveMQServer server;
     private final EngineContext context;
     private final CallerPermissions permissions;
@@ -84,8 +82,8 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
     }
 
     @Override
-    public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(this, new ClientAudit(server.getConfiguration().getManagementAddress()));
+    public SendStep sendStep() {
+        return new ClientAudit(server.getConfiguration().getManagementAddress());
     }
 
     @Override

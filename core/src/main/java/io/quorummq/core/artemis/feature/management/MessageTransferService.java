@@ -7,6 +7,10 @@ import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.SendPath;
@@ -16,10 +20,10 @@ import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.SendPolicies;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.trace.TraceStage;
 import java.time.InstantSource;
@@ -30,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -135,7 +140,6 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPoli
         var copy = MessageCopier.copyForMove(
                 ref.getMessage(), server.getStorageManager().generateID());
         DeadLetterHistory.clearDeadLetterMarkers(ref.getMessage(), copy);
-        MessageMapper.stamp(copy, clock.millis());
         return copy;
     }
 
@@ -147,7 +151,8 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPoli
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         ForwardMode.MOVE.applyTo(stored);
         try {
-            server.getPostOffice().route(stored, new RoutingContextImpl(tx).setDuplicateDetection(false), false);
+            var context = new RoutingContextImpl(tx).setDuplicateDetection(false);
+            requireStored(MessageRouter.of(server).route(stored, Origin.MOVE, context), target.name());
         } catch (ActiveMQAddressFullException | SendRejectedException refused) {
             throw CmqError.TOO_MANY_MESSAGES.explained(String.valueOf(refused.getMessage()));
         }
@@ -176,19 +181,18 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPoli
                 .setRoutingType(target.getRoutingType())
                 .setDuplicateDetection(false);
         try {
-            server.getPostOffice()
-                    .route(
-                            LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager()),
-                            context,
-                            false,
-                            false,
-                            binding);
+            var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
+            requireStored(MessageRouter.of(server).transfer(stored, Origin.MOVE, context, binding), target.getName());
         } catch (ActiveMQAddressFullException refused) {
             throw CmqError.TOO_MANY_MESSAGES.because("queueName", target.getName());
         }
-        if (context.getQueueCount() == 0) {
-            throw CmqError.PARAMETERS_ERROR.because(
-                    "queueName", target.getName(), "an enabled queue; this one is disabled");
+    }
+
+    private static void requireStored(RoutingOutcome outcome, SimpleString queue) {
+        if (outcome instanceof NotStored failure) {
+            throw failure.reason() == MessageEnd.ADDRESS_FULL
+                    ? CmqError.TOO_MANY_MESSAGES.because("queueName", queue)
+                    : CmqError.PARAMETERS_ERROR.because("queueName", queue, "an enabled queue; this one is disabled");
         }
     }
 }

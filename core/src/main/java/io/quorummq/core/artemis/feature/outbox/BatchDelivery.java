@@ -12,8 +12,12 @@ import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
-import io.quorummq.core.artemis.queue.deadletter.RoutingOutcomePlugin;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
+import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.ClientSend;
@@ -22,11 +26,8 @@ import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.trace.ForwardOrigin;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
-import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
-import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.message.DeadLetter;
-import io.quorummq.core.message.DeadLetterEvent;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.tenant.TrafficClass;
 import java.nio.ByteBuffer;
@@ -35,7 +36,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -44,7 +44,6 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMess
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -53,7 +52,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of one forwarded batch in one transaction, under the rules of their queue or topic. */
 final class BatchDelivery {
-    static final String UNDELIVERABLE_TO = "undeliverable to ";
 
     private final ActiveMQServer server;
     private final EngineContext context;
@@ -93,20 +91,23 @@ final class BatchDelivery {
             var destination = destinations.resolve(envelope);
             requireCapacity(envelope, destination);
             if (envelope.mode() == ForwardMode.UNDELIVERABLE) {
-                storeUndeliverable(envelope.address(), () -> decode(envelope));
+                requireDeadLettered(
+                        envelope, DeadLetters.of(server).storeAt(envelope.address(), () -> decode(envelope), tx));
                 return;
             }
             HopCount.requireWithinLimit(envelope);
             var message = decode(envelope);
-            boolean isDropped;
+            RoutingOutcome outcome;
             try {
-                isDropped = !store(envelope, destination, message);
+                outcome = store(envelope, destination, message);
             } catch (NotStoredException e) {
                 EncodedMessage.discard(message);
                 throw e;
             }
-            if (isDropped && envelope.isDeadLetter()) {
-                throw NotStoredException.permanent("no queue of the address accepts the message");
+            if (outcome instanceof NotStored failure) {
+                throw failure.reason() == MessageEnd.ADDRESS_FULL
+                        ? NotStoredException.temporary(failure.describe())
+                        : NotStoredException.permanent(failure.cause());
             }
         } catch (NotStoredException e) {
             if (!e.isPermanent()) {
@@ -123,7 +124,9 @@ final class BatchDelivery {
     }
 
     private Message decode(Envelope envelope) throws Exception {
-        return envelope.message().decode(server.getStorageManager());
+        var message = envelope.message().decode(server.getStorageManager());
+        new ForwardOrigin(source, "").applyTo(message);
+        return message;
     }
 
     private void requireCapacity(Envelope envelope, DestinationResolver.Destination destination) throws Exception {
@@ -170,7 +173,7 @@ final class BatchDelivery {
     }
 
     private void requireNotDropping(SimpleString address) throws Exception {
-        if (new DeadLetterMover(server, context.clock()).wouldDrop(CompositeAddress.extractAddressName(address))) {
+        if (MessageRouter.of(server).wouldDrop(address)) {
             throw NotStoredException.temporary("address " + address + " is full");
         }
     }
@@ -179,8 +182,7 @@ final class BatchDelivery {
         return queue instanceof GateQueue gate ? ClientSend.rulesOf(gate).orElse(null) : null;
     }
 
-    /** Returns whether a queue has taken the message, or has done so before. */
-    private boolean store(Envelope envelope, DestinationResolver.Destination destination, Message message)
+    private RoutingOutcome store(Envelope envelope, DestinationResolver.Destination destination, Message message)
             throws Exception {
         var address = destination.address();
         if (MessageProbe.faultOf(message).isPresent() && hasFilter(address)) {
@@ -189,8 +191,9 @@ final class BatchDelivery {
         }
         var id = envelope.deduplicates() ? message.getDuplicateIDBytes() : null;
         if (id != null && isDuplicate(address, id)) {
+            context.drops().record(MessageEnd.DUPLICATE, address, null, message, tx);
             EncodedMessage.discard(message);
-            return true;
+            return RoutingOutcome.Accepted.DUPLICATE;
         }
         if (!envelope.isDeadLetter()) {
             applyRules(destination, message);
@@ -203,14 +206,12 @@ final class BatchDelivery {
             message.setRoutingType(destination.routing());
             context.part(MessageRetainer.class).retain(message, tx);
         }
-        var routing = envelope.mode().isClient() ? new DeadLetterCopies.ForwardedSend(tx) : new RoutingContextImpl(tx);
-        routing.setDuplicateDetection(envelope.deduplicates());
-        var isStored = route(destination, message, envelope.mark().user(), routing);
+        var outcome = route(envelope, destination, message);
         if (id != null) {
             duplicateIds.add(new DuplicateId(address, ByteBuffer.wrap(id)));
             repeatedSends.claimOnCommit(tx, address, id);
         }
-        return isStored;
+        return outcome;
     }
 
     private boolean hasFilter(SimpleString address) throws Exception {
@@ -257,72 +258,34 @@ final class BatchDelivery {
     /** Sends a message that cannot be stored to the dead-letter address, which may be on yet another shard. */
     void deadLetter(Envelope envelope, String cause) throws Exception {
         countHop(envelope);
-        var target = destinations.deadLetterAddress(envelope.address());
-        if (destinations.tenants().owners().isRemote(target.toString())) {
-            var letter = undeliverable(envelope, target, cause);
-            var stored = LargeServerMessageImpl.checkLargeMessage(letter, server.getStorageManager());
-            ForwardMode.UNDELIVERABLE.applyTo(stored);
-            route(DestinationResolver.Destination.anyAt(stored.getAddressSimpleString()), stored);
-        } else {
-            requireNotDropping(target);
-            storeUndeliverable(target, () -> undeliverable(envelope, target, cause));
-        }
-    }
-
-    private Message undeliverable(Envelope envelope, SimpleString target, String cause) throws Exception {
         var message = decode(envelope);
-        var reason = UNDELIVERABLE_TO + envelope.address() + ": " + cause;
-        // A divert of the dead-letter address may be what has sent the message here, and would do so without end.
-        var isRepeated = context.level().allows(FeatureLevel.HOP_COUNT)
-                && !envelope.mode().isClient()
+        var isRepeated = !envelope.mode().isClient()
                 && MessageMapper.deadLetter(message)
-                        .filter(letter ->
-                                !envelope.isDeadLetter() || letter.reason().startsWith(UNDELIVERABLE_TO))
+                        .filter(letter -> !envelope.isDeadLetter() || Undeliverable.isReasonOf(letter))
                         .isPresent();
-        // A rejected dead letter keeps its source queue, so that a redrive returns it there.
-        var earlier = MessageMapper.deadLetter(message).filter(letter -> envelope.isDeadLetter());
-        var queue = earlier.map(DeadLetter::sourceQueue)
-                .orElse(CompositeAddress.extractQueueName(envelope.address()).toString());
-        DeadLetterHistory.add(message, message, new DeadLetterEvent(context.now(), new DeadLetter(queue, reason), 0));
-        if (earlier.isEmpty()) {
-            message.referenceOriginalMessage(message, SimpleString.of(queue));
-        }
-        if (!message.isDurable()) {
-            DurabilityUpgrade.makeDurable(message);
-        }
-        message.setAddress(isRepeated ? CompositeAddress.toFullyQualified(target, target) : target);
-        message.setExpiration(0);
-        message.setScheduledDeliveryTime(0L);
-        message.setRoutingType(null);
-        MessageMapper.setDeadLetterReason(message, reason);
-        MessageEncoding.updateAfterMove(message);
-        return message;
+        EncodedMessage.discard(message);
+        var why = new Undeliverable(envelope.address(), cause, envelope.isDeadLetter(), isRepeated);
+        requireDeadLettered(envelope, DeadLetters.of(server).storeUndeliverable(() -> decode(envelope), why, tx));
     }
 
-    /**
-     * Stores a message that must not be dropped. One that names its queue bypasses the diverts of the address.
-     *
-     * @param messages creates the message, because Artemis deletes the body of a large one that it cannot route
-     */
-    private void storeUndeliverable(SimpleString address, Callable<Message> messages) throws Exception {
-        var message = messages.call();
-        if (CompositeAddress.isFullyQualified(message.getAddressSimpleString())) {
-            route(destinations.lastResort(address, message), message);
-        } else if (!route(DestinationResolver.Destination.anyAt(address), message)) {
-            var again = messages.call();
-            route(destinations.lastResort(address, again), again);
+    private static void requireDeadLettered(Envelope envelope, boolean isStored) throws NotStoredException {
+        if (!isStored) {
+            throw NotStoredException.temporary(
+                    "the dead-letter queue for " + envelope.address() + " is full or disabled");
         }
     }
 
-    private boolean route(DestinationResolver.Destination destination, Message message) throws Exception {
-        return route(destination, message, "", new RoutingContextImpl(tx).setDuplicateDetection(false));
+    private static Origin originOf(Envelope envelope) {
+        return switch (envelope.mode()) {
+            case CLIENT, MQTT -> Origin.FORWARDED;
+            case SUBSCRIPTION -> Origin.SUBSCRIPTION;
+            case MOVE -> Origin.MOVE;
+            case BROKER, UNDELIVERABLE -> envelope.isDeadLetter() ? Origin.DEAD_LETTERING : Origin.DIVERT;
+        };
     }
 
-    private boolean route(
-            DestinationResolver.Destination destination, Message message, String user, RoutingContext routing)
+    private RoutingOutcome route(Envelope envelope, DestinationResolver.Destination destination, Message message)
             throws Exception {
-        // Retention begins now, or a message that has waited long in its outbox would be deleted on arrival.
-        MessageMapper.stamp(message, context.now());
         var queue = destination.queue();
         Binding binding = null;
         if (queue != null && destination.isDirect()) {
@@ -332,15 +295,16 @@ final class BatchDelivery {
             MessageEncoding.update(message);
         }
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
-        new ForwardOrigin(source, Accounts.idOf(user)).applyTo(stored);
+        new ForwardOrigin(source, Accounts.idOf(envelope.mark().user())).applyTo(stored);
+        var routing = new RoutingContextImpl(tx).setDuplicateDetection(envelope.deduplicates());
         routing.setRoutingType(destination.routing());
         routing.setAddress(destination.address());
-        var isStored = RoutingOutcomePlugin.route(server.getPostOffice(), stored, routing, binding);
+        var outcome = MessageRouter.of(server).transfer(stored, originOf(envelope), routing, binding);
         routed++;
         if (queue != null) {
             DeletedQueueSendGuard.requireOpen(queue);
         }
-        return isStored;
+        return outcome;
     }
 
     private record DuplicateId(SimpleString address, ByteBuffer id) {}

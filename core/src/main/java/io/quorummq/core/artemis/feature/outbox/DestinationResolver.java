@@ -6,18 +6,14 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.TenantEngine;
-import java.util.Collection;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -53,30 +49,11 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
         return queue;
     }
 
-    /**
-     * Returns a queue of a dead-letter address for a message that must bypass its diverts, or that nothing there accepts.
-     * The queue that is named after the address is created only if no other accepts the message, because it would take
-     * a share of all later dead letters.
-     */
-    Destination lastResort(SimpleString address, Message message) throws Exception {
-        var name = CompositeAddress.extractQueueName(address);
-        if (server.locateQueue(name) == null) {
-            for (var binding : bindings(address)) {
-                if (binding.getBindable() instanceof Queue queue
-                        && queue.isDurable()
-                        && queue.isEnabled()
-                        && (binding.getFilter() == null || binding.getFilter().match(message))) {
-                    return Destination.exactly(queue);
-                }
-            }
-            server.createQueue(QueueAddress.queue(name).setAddress(CompositeAddress.extractAddressName(address)), true);
-        }
-        return Destination.exactly(Objects.requireNonNull(server.locateQueue(name)));
-    }
-
     private Destination resolveAddress(Envelope envelope) throws Exception {
         if (envelope.isDeadLetter()) {
-            createQueueOfOrigin(envelope);
+            DeadLetters.of(server)
+                    .targets()
+                    .createQueueFor(SimpleString.of(envelope.deadLetterOf()), envelope.address());
         }
         var address = envelope.address();
         var known = server.getAddressInfo(CompositeAddress.extractAddressName(address));
@@ -103,15 +80,10 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
 
     /** Returns whether the address has a queue, or an exclusive divert in its place. */
     private boolean hasQueue(SimpleString address) throws Exception {
-        return bindings(address).stream()
+        return QueueAddress.bindingsOf(server, address).stream()
                 .anyMatch(binding -> binding.getBindable() instanceof Queue queue
                         ? queue.getRoutingType() == RoutingType.ANYCAST
                         : binding.isExclusive());
-    }
-
-    private Collection<Binding> bindings(SimpleString address) throws Exception {
-        var bindings = server.getPostOffice().lookupBindingsForAddress(CompositeAddress.extractAddressName(address));
-        return bindings == null ? List.of() : bindings.getBindings();
     }
 
     private void autoCreate(
@@ -178,41 +150,6 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
         }
     }
 
-    /** Creates the dead-letter or expiry queue that {@code broker.xml} may prescribe for the message's original address. */
-    private void createQueueOfOrigin(Envelope envelope) throws Exception {
-        var origin = SimpleString.of(envelope.deadLetterOf());
-        var settings = settingsOf(origin);
-        SimpleString name;
-        if (settings.isAutoCreateDeadLetterResources() && envelope.address().equals(settings.getDeadLetterAddress())) {
-            name = settings.getDeadLetterQueuePrefix().concat(origin).concat(settings.getDeadLetterQueueSuffix());
-        } else if (settings.isAutoCreateExpiryResources() && envelope.address().equals(settings.getExpiryAddress())) {
-            name = settings.getExpiryQueuePrefix().concat(origin).concat(settings.getExpiryQueueSuffix());
-        } else {
-            return;
-        }
-        if (server.locateQueue(name) == null) {
-            var literal = "'" + origin.toString().replace("'", "''") + "'";
-            server.createQueue(
-                    QueueConfiguration.of(name)
-                            .setAddress(envelope.address())
-                            .setFilterString(Message.HDR_ORIGINAL_ADDRESS + " = " + literal)
-                            .setAutoCreated(true)
-                            .setAutoCreateAddress(true),
-                    true);
-        }
-    }
-
-    /** Returns the address for the messages that cannot be stored at the given one. */
-    SimpleString deadLetterAddress(SimpleString address) {
-        var configured = settingsOf(address).getDeadLetterAddress();
-        var owners = tenants.owners();
-        var isUsable =
-                configured != null && !configured.isEmpty() && !owners.isForeign(owners.of(configured.toString()));
-        return isUsable
-                ? configured
-                : SimpleString.of(owners.of(address.toString()).addressOf("DLQ"));
-    }
-
     private AddressSettings settingsOf(SimpleString address) {
         return server.getAddressSettingsRepository()
                 .getMatch(CompositeAddress.extractAddressName(address).toString());
@@ -237,9 +174,6 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
             @Nullable RoutingType routing,
             @Nullable Queue queue,
             boolean isDirect) {
-        static Destination anyAt(SimpleString address) {
-            return new Destination(address, null, null, false);
-        }
 
         static Destination exactly(Queue queue) {
             return new Destination(queue.getAddress(), queue.getRoutingType(), queue, true);

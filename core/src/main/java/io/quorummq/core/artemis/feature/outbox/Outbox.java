@@ -5,10 +5,12 @@ import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.OutboxName;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.memory.ConversionMemory;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
@@ -19,7 +21,6 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMess
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
@@ -105,10 +106,8 @@ final class Outbox {
             message.setAddress(queue.getAddress());
             message.setDurable(true);
             message.setTimestamp(nowMillis);
-            var context = new RoutingContextImpl(tx);
-            context.addQueue(queue.getAddress(), queue);
             IncomingBody.Router router = whole -> {
-                server.getPostOffice().processRoute(whole, context, false);
+                MessageRouter.of(server).append(whole, List.of(queue), tx);
                 return RoutingStatus.OK;
             };
             if (isInline) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
-import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -25,7 +25,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the engine that forwards messages to the other shards of spread tenants, and receives theirs. */
-public final class OutboxEngine implements EnginePart {
+public final class OutboxEngine implements SendStep.Provider {
     private static final Duration SWEEP_PERIOD = Duration.ofSeconds(1);
     private static final long OUTBOXES_MIN = 16;
 
@@ -40,6 +40,7 @@ public final class OutboxEngine implements EnginePart {
     private final ForwardingChannel channel;
     private final OutboxRegistry outboxes;
     private final BatchReceiver receiver;
+    private final RemoteRouting routing;
     private final long messageBytesMax;
     private final AtomicBoolean isSweeping = new AtomicBoolean();
     private volatile @Nullable Executor receiving;
@@ -69,12 +70,18 @@ public final class OutboxEngine implements EnginePart {
         this.receiver = new BatchReceiver(
                 server, owners, new BatchDelivery.Factory(server, context, policy, repeatedSends, destinations));
         this.messageBytesMax = Math.min(MESSAGE_BYTES_MAX, context.budget().nodeHeapBytes() / HEAP_DIVISOR);
-        owners.beforeRanges(new RemoteRouting(server, owners, outboxes, messageBytesMax, context.clock())::install);
+        this.routing = new RemoteRouting(server, owners, outboxes, messageBytesMax, context.clock());
+        owners.beforeRanges(routing::install);
     }
 
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
         return List.of(outboxes);
+    }
+
+    @Override
+    public SendStep sendStep() {
+        return routing;
     }
 
     @Override

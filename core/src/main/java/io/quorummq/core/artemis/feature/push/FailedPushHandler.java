@@ -4,7 +4,8 @@ package io.quorummq.core.artemis.feature.push;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.trace.TraceStage;
@@ -22,7 +23,7 @@ final class FailedPushHandler {
     private static final Logger LOG = LoggerFactory.getLogger(FailedPushHandler.class);
 
     private final ActiveMQServer server;
-    private final DeadLetterMover deadLetters;
+    private final DeadLetters deadLetters;
     private final TenantResolver owners;
     private final LogLimiter warnings;
     private long lost;
@@ -38,7 +39,7 @@ final class FailedPushHandler {
 
     FailedPushHandler(ActiveMQServer server, TenantResolver owners, InstantSource clock) {
         this.server = server;
-        this.deadLetters = new DeadLetterMover(server, clock);
+        this.deadLetters = DeadLetters.of(server);
         this.owners = owners;
         this.warnings = new LogLimiter(Duration.ofMinutes(1), clock);
     }
@@ -51,14 +52,11 @@ final class FailedPushHandler {
     Outcome deadLetterOrDiscard(GateQueue queue, MessageReference ref, Optional<QueueName> own, String reason)
             throws Exception {
         var target = own.map(QueueAddress::of)
-                .filter(name -> server.locateQueue(name) != null || owners.isRemote(name.toString()));
+                .filter(name -> server.locateQueue(name) != null || owners.isRemote(name.toString()))
+                .map(Target::queue)
+                .or(() -> deadLetters.targets().configured(queue));
         if (target.isPresent()) {
             return deadLetters.move(queue, ref, target.get(), reason, false) ? Outcome.KEPT : Outcome.STAYS;
-        }
-        var settings = server.getAddressSettingsRepository()
-                .getMatch(queue.getAddress().toString());
-        if (deadLetters.hasDeadLetterDestination(settings)) {
-            return deadLetters.moveLeasedAsConfigured(queue, ref, settings, reason) ? Outcome.KEPT : Outcome.STAYS;
         }
         queue.trace().announceRemoval(ref, TraceStage.DELETED, reason);
         queue.acknowledge(null, ref, AckReason.KILLED, null, false);

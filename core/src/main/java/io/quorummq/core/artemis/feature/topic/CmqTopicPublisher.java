@@ -3,6 +3,9 @@ package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -134,13 +137,11 @@ final class CmqTopicPublisher {
         }
     }
 
-    /**
-     * Routes a message to the topic. The routing result is ignored, because Artemis reports a message as unrouted if
-     * only forwarders accepted it.
-     */
     private void route(Message message, Transaction tx) throws Exception {
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         var toTopic = new RoutingContextImpl(tx).setRoutingType(RoutingType.MULTICAST);
-        server.getPostOffice().route(stored, toTopic, false);
+        if (MessageRouter.of(server).route(stored, Origin.HTTP, toTopic) instanceof NotStored failure) {
+            throw CmqError.NOBODY_MATCHES.naming(failure.describe());
+        }
     }
 }

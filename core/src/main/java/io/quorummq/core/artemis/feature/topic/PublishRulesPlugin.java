@@ -2,45 +2,39 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
-import java.time.InstantSource;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the rules for JMS and AMQP publishers on a topic that has CMQ subscriptions. Other topics are not affected.
  */
-final class PublishRulesPlugin implements ActiveMQServerMessagePlugin {
+final class PublishRulesPlugin implements SendStep {
     private final SubscriberValidator subscribers;
     private final SendLimits limits;
-    private final InstantSource clock;
 
-    PublishRulesPlugin(SubscriberValidator subscribers, SendLimits limits, InstantSource clock) {
+    PublishRulesPlugin(SubscriberValidator subscribers, SendLimits limits) {
         this.subscribers = subscribers;
         this.limits = limits;
-        this.clock = clock;
     }
 
     /** Rejects a message for which a subscribed queue has no capacity, before any copy is made. */
     @Override
-    public void beforeSend(
-            ServerSession session, @Nullable Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString topic)
             throws ActiveMQException {
-        var topic = message.getAddressSimpleString();
-        if (topic == null || !subscribers.hasSubscriptions(topic, RoutingTypes.of(message))) {
+        if (!subscribers.hasSubscriptions(topic, RoutingTypes.of(message))) {
             return;
         }
         try {
@@ -55,8 +49,7 @@ final class PublishRulesPlugin implements ActiveMQServerMessagePlugin {
 
     /** Covers the messages that no client sends to the topic itself, such as those of a divert. */
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates)
-            throws ActiveMQException {
+    public void beforeStore(Message message, RoutingContext context) throws ActiveMQException {
         var topic = context.getAddress(message);
         if (subscribers.hasUnserved(topic) && subscribers.hasSubscriptions(topic, context.getRoutingType())) {
             try {
@@ -67,10 +60,8 @@ final class PublishRulesPlugin implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** Stamps a message for the topic's subscriptions, and makes it durable. */
+    /** Makes a message for the topic's subscriptions durable. */
     void prepare(SimpleString topic, Message message) throws ActiveMQException {
-        // The publisher's clock may be days behind, and subscriptions retain a message for only one day.
-        MessageMapper.stamp(message, clock.millis());
         if (!message.isDurable() && !limits.storesAsSent(topic.toString())) {
             DurabilityUpgrade.makeDurable(message);
             MessageEncoding.update(message);

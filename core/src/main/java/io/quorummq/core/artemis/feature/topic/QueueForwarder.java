@@ -5,12 +5,12 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
+import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
-import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
-import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class QueueForwarder implements Divert {
     private final ActiveMQServer server;
     private final TenantResolver owners;
-    private final InstantSource clock;
     private final SimpleString name;
     private final SimpleString topic;
     private final Filter filter;
@@ -39,14 +38,12 @@ final class QueueForwarder implements Divert {
     QueueForwarder(
             ActiveMQServer server,
             TenantResolver owners,
-            InstantSource clock,
             SimpleString name,
             SimpleString topic,
             QueueName queue,
             Filter filter) {
         this.server = server;
         this.owners = owners;
-        this.clock = clock;
         this.name = name;
         this.topic = topic;
         this.queue = QueueAddress.of(queue);
@@ -69,7 +66,6 @@ final class QueueForwarder implements Divert {
         copy.setAddress(target);
         copy.setRoutingType(RoutingType.ANYCAST);
         copy.removeExtraBytesProperty(Message.HDR_ROUTE_TO_IDS);
-        MessageMapper.stamp(copy, clock.millis());
         MessageEncoding.update(copy);
         OversizedMessagePlugin.passClaim(message, copy);
         if (isRemote) {
@@ -79,21 +75,17 @@ final class QueueForwarder implements Divert {
         toQueue.setReusable(false);
         // Two topics may feed one queue, and each copy is a separate message regardless of the producer's duplicate ID.
         toQueue.setDuplicateDetection(false);
-        var isFirst = DeadLetterCopies.begin(message, context);
-        try {
-            server.getPostOffice().route(copy, toQueue, false);
-        } finally {
-            DeadLetterCopies.end(isFirst);
-        }
+        var router = MessageRouter.of(server);
+        router.routeCopy(router.routingOf(message, context), this, Origin.SUBSCRIPTION, copy, toQueue);
     }
 
     /**
      * Returns whether the message has no routing type and can only be meant for the topic, because the address has no
      * queue.
      */
-    private boolean isForTopicOnly(RoutingContext context) throws Exception {
+    private boolean isForTopicOnly(RoutingContext context) {
         return context.getRoutingType() == null
-                && server.getPostOffice().getDirectBindings(topic).stream().noneMatch(SubscriberValidator::isQueue);
+                && !SharedAddressRouter.isQueueNamedAfter(topic, server.locateQueue(topic));
     }
 
     /** Re-creates the target queue if it is missing. Artemis deletes an auto-created queue when it is unused. */

@@ -5,6 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -54,7 +55,8 @@ final class SubscriberValidator {
         }
         var bindings = lookup.bindings(address);
         return (bindings.stream().anyMatch(SubscriberValidator::isSubscription) || hasUnserved(address))
-                && (kind == RoutingType.MULTICAST || bindings.stream().noneMatch(SubscriberValidator::isQueue));
+                && (kind == RoutingType.MULTICAST
+                        || !SharedAddressRouter.isQueueNamedAfter(address, server.locateQueue(address)));
     }
 
     boolean hasUnserved(SimpleString topic) {

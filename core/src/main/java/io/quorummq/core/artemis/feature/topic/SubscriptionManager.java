@@ -14,7 +14,6 @@ import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
 import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.TopicName;
-import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,6 @@ final class SubscriptionManager {
     private final ActiveMQServer server;
     private final TopicRecords records;
     private final TenantResolver owners;
-    private final InstantSource clock;
     private final Map<String, BoundSubscription> bound = new ConcurrentHashMap<>();
 
     /** These deliver no messages, but keep their push queues. They are keyed by ID. */
@@ -53,11 +51,10 @@ final class SubscriptionManager {
 
     private record BoundSubscription(Subscription subscription, SubscriptionFilterAdapter filter) {}
 
-    SubscriptionManager(ActiveMQServer server, TopicRecords records, TenantResolver owners, InstantSource clock) {
+    SubscriptionManager(ActiveMQServer server, TopicRecords records, TenantResolver owners) {
         this.server = server;
         this.records = records;
         this.owners = owners;
-        this.clock = clock;
     }
 
     /**
@@ -183,8 +180,7 @@ final class SubscriptionManager {
 
     private void forward(BoundSubscription made, QueueName queue) throws Exception {
         var topic = TopicCatalog.addressOf(made.subscription.topic());
-        var forwarder =
-                new QueueForwarder(server, owners, clock, forwarderOf(made.subscription), topic, queue, made.filter);
+        var forwarder = new QueueForwarder(server, owners, forwarderOf(made.subscription), topic, queue, made.filter);
         disableDeadLetterOnNoRoute(topic.toString());
         server.getPostOffice()
                 .addBinding(new DivertBinding(server.getStorageManager().generateID(), topic, forwarder));

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.topic;
 
-import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
@@ -26,14 +26,13 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Restores topics and subscriptions on each new leader before the first message is accepted. */
-public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
+public final class TopicEngine implements SendStep.Provider, ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
     private static final Logger LOG = LoggerFactory.getLogger(TopicEngine.class);
 
     private final ActiveMQServer server;
@@ -50,10 +49,10 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         var clock = context.clock();
         var records = new TopicRecords(server::getStorageManager, context.unreadableItems());
         this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
-        this.subscriptions = new SubscriptionManager(server, records, tenants.owners(), clock);
+        this.subscriptions = new SubscriptionManager(server, records, tenants.owners());
         var lookup = new QueueLookup(server, context.queues());
         this.subscribers = new SubscriberValidator(server, subscriptions, lookup, policy, clock);
-        this.rules = new PublishRulesPlugin(subscribers, policy.limits(), clock);
+        this.rules = new PublishRulesPlugin(subscribers, policy.limits());
     }
 
     /** Returns the address of the topic in a subscription's stored record, or empty if it has no readable one. */
@@ -157,8 +156,8 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
     }
 
     @Override
-    public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(rules, this);
+    public SendStep sendStep() {
+        return rules;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.queue.trace.TracedTopics;
+import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.SubscriptionTarget;
 import java.util.List;
 import java.util.Map;
@@ -27,16 +28,16 @@ record TracedTopicsAdapter(TopicCatalog catalog, SubscriptionManager subscriptio
     }
 
     @Override
-    public Map<String, String> queuesFor(SimpleString address, Message message) {
+    public Map<String, QueueName> queuesFor(SimpleString address, Message message) {
         var labels = MessageLabels.of(message);
-        var queues = new TreeMap<String, String>();
+        var queues = new TreeMap<String, QueueName>();
         var all = catalog.storedAt(address)
                 .map(topic -> subscriptions.of(topic.name()))
                 .orElse(List.of());
         for (var subscription : all) {
             if (subscription.target() instanceof SubscriptionTarget.QueueTarget target
                     && subscription.filter().matches(labels.tags(), labels.routingKey())) {
-                queues.put(subscription.name().value(), target.queue().value());
+                queues.put(subscription.name().value(), target.queue());
             }
         }
         return queues;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,6 @@ import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageIdHelper;
 import org.apache.activemq.artemis.reader.MessageUtil;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * represent 16-byte ids, and an ActiveMQ Classic client only strings that end in numbers, so these clients get a
  * substitute id. In the reply's correlation id, the substitute is replaced with the requester's original id.
  */
-public final class RequestIdTranslator implements ActiveMQServerMessagePlugin {
+public final class RequestIdTranslator implements SendStep {
     /** The maximum number of remembered ids. Each takes a few hundred bytes. */
     private static final int REMEMBERED_MAX = 50_000;
 
@@ -88,12 +88,7 @@ public final class RequestIdTranslator implements ActiveMQServerMessagePlugin {
      * substitute id, restores the original id.
      */
     @Override
-    public void beforeSend(
-            ServerSession session,
-            @Nullable Transaction tx,
-            Message message,
-            boolean direct,
-            boolean noAutoCreateQueue) {
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
         if (message instanceof ICoreMessage && isRequest(message) && message.containsProperty(CLASSIC_ID)) {
             remember(PREFIX + message.getUserID(), message.getStringProperty(CLASSIC_ID));
         }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.decode;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -14,7 +15,6 @@ import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.collections.TypedProperties;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * close the connection, after which a client would send the message again. So it removes the unsafe part and marks the message,
  * and the send then fails with an error.
  */
-public final class UnsafeMessageInterceptor implements Interceptor, ActiveMQServerMessagePlugin {
+public final class UnsafeMessageInterceptor implements Interceptor, SendStep {
     /** The property that holds the reason. */
     static final SimpleString REJECTED = SimpleString.of("QMQ_UNSAFE_ENCODING");
 
@@ -75,8 +75,7 @@ public final class UnsafeMessageInterceptor implements Interceptor, ActiveMQServ
     }
 
     @Override
-    public void beforeSend(
-            ServerSession session, @Nullable Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address)
             throws ActiveMQException {
         if (message instanceof CoreMessage && message.containsProperty(REJECTED)) {
             reject(tx, String.valueOf(message.getObjectProperty(REJECTED)));

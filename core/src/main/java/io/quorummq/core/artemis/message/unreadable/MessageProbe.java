@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.unreadable;
 
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
@@ -9,6 +10,7 @@ import io.quorummq.core.thread.FutureFailure;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -21,7 +23,7 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccesso
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether the engine can read the header and properties of a message. Bodies are decoded only for a conversion. */
-public final class MessageProbe implements ActiveMQServerMessagePlugin {
+public final class MessageProbe implements SendStep, ActiveMQServerMessagePlugin {
     private static final int REASON_CHARACTERS_MAX = 300;
 
     /** Returns why the message cannot be read, or an empty result if it can. */
@@ -72,8 +74,7 @@ public final class MessageProbe implements ActiveMQServerMessagePlugin {
 
     /** Rejects a message that would only be quarantined. */
     @Override
-    public void beforeSend(
-            ServerSession session, @Nullable Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address)
             throws ActiveMQException {
         var fault = faultOf(message);
         if (fault.isPresent()) {

@@ -4,6 +4,9 @@ package io.quorummq.core.artemis.protocol.cmq;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
@@ -15,6 +18,7 @@ import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueRecord;
 import java.time.InstantSource;
 import java.util.List;
@@ -24,9 +28,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
-import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
-import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -137,33 +139,15 @@ final class CmqSender {
     private void route(GateQueue queue, Message message, @Nullable Transaction tx) throws Exception {
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         var toQueue = new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST);
-        var status = server.getPostOffice().route(stored, toQueue, false);
-        if (status == RoutingStatus.NO_BINDINGS) {
-            requireDiverted(queue, stored);
+        if (MessageRouter.of(server).route(stored, Origin.HTTP, toQueue) instanceof NotStored failure) {
+            var filter = queue.getFilter();
+            throw failure.reason() != MessageEnd.FILTERED || filter == null
+                    ? CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName())
+                    : CmqError.PARAMETERS_ERROR.because(
+                            "queueName",
+                            queue.getName(),
+                            "a queue whose filter matches the message; this queue's filter is "
+                                    + filter.getFilterString());
         }
-    }
-
-    /**
-     * Throws unless an exclusive divert took the message. Artemis returns the same routing status for a diverted
-     * message, a message that does not match the queue's filter, and a message whose queue was deleted.
-     */
-    private void requireDiverted(GateQueue queue, Message message) throws Exception {
-        var bindings = server.getPostOffice().lookupBindingsForAddress(queue.getAddress());
-        if (bindings != null
-                && bindings.getBindings().stream()
-                        .anyMatch(binding -> binding.isExclusive() && matches(binding.getFilter(), message))) {
-            return;
-        }
-        throw matches(queue.getFilter(), message)
-                ? CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName())
-                : CmqError.PARAMETERS_ERROR.because(
-                        "queueName",
-                        queue.getName(),
-                        "a queue whose filter matches the message; this queue's filter is "
-                                + queue.getFilter().getFilterString());
-    }
-
-    private static boolean matches(@Nullable Filter filter, Message message) {
-        return filter == null || filter.match(message);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.feature.outbox.MessageRetainer;
 import io.quorummq.core.artemis.feature.remote.MqttShards;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
@@ -29,7 +30,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the engine that keeps the state of MQTT clients, and installs the protocol handler that uses it. */
-public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
+public final class MqttEngine implements MessageRetainer, SendStep.Provider, MqttShards.Owner {
     /** The divisor for the share of client state memory that disconnected sessions without subscriptions may use. */
     private static final int IDLE_SESSIONS_DIVISOR = 8;
 
@@ -86,6 +87,11 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
         return List.of(new SubscriptionStoreGuard());
+    }
+
+    @Override
+    public SendStep sendStep() {
+        return new SubscriptionStoreGuard();
     }
 
     @Override

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.artemis.extension.SendStep;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -9,22 +10,18 @@ import org.apache.activemq.artemis.core.postoffice.QueueBinding;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
 
 /** Prevents clients of any protocol from modifying the queue that stores the subscriptions of all MQTT sessions. */
-final class SubscriptionStoreGuard implements ActiveMQServerMessagePlugin, ActiveMQServerConsumerPlugin {
+final class SubscriptionStoreGuard implements SendStep, ActiveMQServerConsumerPlugin {
     private static final SimpleString STORE = SimpleString.of(MQTTUtil.MQTT_SESSION_STORE);
 
     @Override
-    public void beforeSend(
-            ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address)
             throws ActiveMQException {
-        var address = message.getAddressSimpleString();
-        if (address != null
-                && address.startsWith(STORE)
-                && STORE.equals(CompositeAddress.extractAddressName(address))) {
+        if (address.startsWith(STORE) && STORE.equals(CompositeAddress.extractAddressName(address))) {
             throw rejection();
         }
     }

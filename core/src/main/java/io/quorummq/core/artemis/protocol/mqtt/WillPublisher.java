@@ -5,6 +5,8 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
@@ -69,6 +71,6 @@ record WillPublisher(
             ForwardMode.MQTT.applyTo(message, owner);
             context.setRoutingType(RoutingType.MULTICAST);
         }
-        server.getPostOffice().route(message, context, false);
+        MessageRouter.of(server).route(message, Origin.CLIENT, context);
     }
 }

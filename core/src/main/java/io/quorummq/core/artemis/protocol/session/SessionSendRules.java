@@ -4,7 +4,9 @@ package io.quorummq.core.artemis.protocol.session;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
 import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.queue.plugin.PolicyRejectionException;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
@@ -13,10 +15,12 @@ import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
+import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +34,46 @@ record SessionSendRules(
         SessionShardRules shardRules,
         SessionQueueRules queueRules,
         SessionUsage usage) {
+    /** The send of Artemis' own session. */
+    interface Sender {
+        RoutingStatus sendTo(SimpleString address) throws Exception;
+    }
+
+    /** Admits a message, and has the router follow it through Artemis' send. */
+    RoutingStatus send(
+            @Nullable Transaction tx,
+            @Nullable SimpleString address,
+            RoutingType routing,
+            Message message,
+            RoutingContext context,
+            Sender artemis)
+            throws Exception {
+        var admitted = admit(tx, address, routing, message);
+        if (admitted.isEmpty()) {
+            return RoutingStatus.OK;
+        }
+        var named = admitted.get();
+        var typeOfPrefix = session.getRoutingTypeFromPrefix(named, null);
+        if (typeOfPrefix != null) {
+            RoutingTypes.decide(message, typeOfPrefix);
+        }
+        return MessageRouter.of(server)
+                .send(
+                        message,
+                        withoutPrefix(named),
+                        context,
+                        session.commitsEachSend() ? null : tx,
+                        () -> artemis.sendTo(named));
+    }
+
+    /** Artemis removes the queue of a qualified name together with the acceptor's prefix. */
+    private SimpleString withoutPrefix(SimpleString named) {
+        var bare = session.removePrefix(named);
+        return bare.equals(named) ? named : CompositeAddress.extractAddressName(bare);
+    }
+
     /** Returns the address at which Artemis is to route the message, or an empty result for a half message or a reply to another shard. */
-    Optional<SimpleString> admit(
+    private Optional<SimpleString> admit(
             @Nullable Transaction tx, @Nullable SimpleString address, RoutingType routing, Message message)
             throws Exception {
         var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
@@ -44,7 +86,7 @@ record SessionSendRules(
             if (shardRules.isRemoteTemporary(bare)) {
                 applyPolicies(tx, bare, message, false);
                 // The owner applies the rules for producers, but only this shard knows the IDs that it has substituted.
-                admission.requestIds().beforeSend(session, tx, message, false, false);
+                admission.requestIds().beforeSend(session, tx, message, bare);
                 session.remote()
                         .orElseThrow()
                         .reply(
@@ -69,7 +111,7 @@ record SessionSendRules(
             message.setAddress(own);
         }
         try {
-            var queue = admission.queueAt(own);
+            var queue = admission.queueAt(withoutPrefix(named));
             admission.admit(session, tx, own, queue, message);
             var isHalf = queue != null
                     && routing != RoutingType.MULTICAST

@@ -571,12 +571,17 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             RoutingContext context)
             throws Exception {
         try {
-            return IncomingBody.route(this, message, whole -> {
-                var admitted = sendRules.admit(tx, address, routing, whole);
-                return admitted.isEmpty()
-                        ? RoutingStatus.OK
-                        : super.send(tx, admitted.get(), routing, whole, direct, sender, noAutoCreateQueue, context);
-            });
+            return IncomingBody.route(
+                    this,
+                    message,
+                    whole -> sendRules.send(
+                            tx,
+                            address,
+                            routing,
+                            whole,
+                            context,
+                            admitted -> super.send(
+                                    tx, admitted, routing, whole, direct, sender, noAutoCreateQueue, context)));
         } catch (ActiveMQSecurityException denial) {
             usage.connection().noteRejectedSend(denial);
             throw denial;

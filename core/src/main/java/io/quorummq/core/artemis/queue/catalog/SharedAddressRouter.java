@@ -1,38 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.catalog;
 
-import java.util.ArrayList;
+import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import java.util.EnumSet;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Separates a queue from a topic with the same name, which share one address. A message without a routing type goes
  * only to the queue, whereas Artemis would deliver it to both.
  */
-public final class SharedAddressRouter implements ActiveMQServerMessagePlugin {
+public final class SharedAddressRouter implements SendStep {
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+    public void beforeStore(Message message, RoutingContext context) {
         if (context.getRoutingType() != null || context.getQueueCount() < 2) {
             return;
         }
-        var forQueues = new ArrayList<Queue>();
-        context.getContexListing().values().forEach(list -> {
-            list.getDurableQueues().stream()
-                    .filter(SharedAddressRouter::isQueue)
-                    .forEach(forQueues::add);
-            list.getNonDurableQueues().stream()
-                    .filter(SharedAddressRouter::isQueue)
-                    .forEach(forQueues::add);
-        });
-        if (!forQueues.isEmpty() && forQueues.size() < context.getQueueCount()) {
+        var address = context.getAddress(message);
+        var queues = MessageRouter.queuesOf(context);
+        if (queues.stream().anyMatch(queue -> isQueueNamedAfter(address, queue))
+                && queues.removeIf(queue -> isSubscriptionOf(address, queue))) {
             context.clear().setReusable(false);
-            forQueues.forEach(queue -> context.addQueue(queue.getAddress(), queue));
+            queues.forEach(queue -> context.addQueue(queue.getAddress(), queue));
         }
     }
 
@@ -61,7 +57,21 @@ public final class SharedAddressRouter implements ActiveMQServerMessagePlugin {
                 found.getDefaultDelayBeforeDispatch());
     }
 
-    private static boolean isQueue(Queue queue) {
-        return queue.getRoutingType() == RoutingType.ANYCAST;
+    /** Returns whether this is the queue that hides the topic of the address from messages without a routing type. */
+    public static boolean isQueueNamedAfter(SimpleString address, @Nullable Queue queue) {
+        return queue != null
+                && queue.getRoutingType() == RoutingType.ANYCAST
+                && queue.getName().equals(address)
+                && queue.getAddress().equals(address);
+    }
+
+    /** The queue for the dead letters or expired messages of one address is no subscription. */
+    private static boolean isSubscriptionOf(SimpleString address, Queue queue) {
+        var filter = queue.getFilter();
+        return queue.getRoutingType() == RoutingType.MULTICAST
+                && queue.getAddress().equals(address)
+                && !(queue.isAutoCreated()
+                        && filter != null
+                        && filter.getFilterString().startsWith(Message.HDR_ORIGINAL_ADDRESS));
     }
 }

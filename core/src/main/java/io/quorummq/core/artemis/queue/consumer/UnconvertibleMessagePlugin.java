@@ -4,11 +4,8 @@ package io.quorummq.core.artemis.queue.consumer;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
-import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import java.time.InstantSource;
-import java.util.Optional;
-import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -89,37 +86,8 @@ public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHan
     }
 
     private boolean isDeadLettered(Queue queue, MessageReference ref) {
-        try {
-            var letters = new DeadLetterMover(server, clock);
-            var target = target(queue, letters).filter(address -> !address.equals(queue.getAddress()));
-            if (target.isEmpty()) {
-                return false;
-            }
-            return queue instanceof GateQueue gate
-                    ? letters.move(gate, ref, target.get(), "cannot be converted", true)
-                    : queue.sendToDeadLetterAddress(null, ref);
-        } catch (Exception e) {
-            LOG.warn(
-                    "Queue {}: failed to dead-letter message {}; it stays in the queue",
-                    queue.getName(),
-                    ref.getMessageID(),
-                    e);
-            return false;
-        }
-    }
-
-    private Optional<SimpleString> target(Queue queue, DeadLetterMover letters) throws Exception {
-        if (queue instanceof GateQueue gate) {
-            var policy = gate.rules().deadLetterTarget();
-            if (policy.isPresent()) {
-                return policy;
-            }
-        }
-        var settings = server.getAddressSettingsRepository()
-                .getMatch(queue.getAddress().toString());
-        return letters.hasDeadLetterDestination(settings)
-                ? Optional.of(settings.getDeadLetterAddress())
-                : Optional.empty();
+        var deadLetters = DeadLetters.of(server);
+        return deadLetters.moveDelivered(queue, ref, deadLetters.targets().of(queue), "cannot be converted");
     }
 
     @Override

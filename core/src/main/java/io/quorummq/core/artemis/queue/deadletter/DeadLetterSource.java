@@ -9,4 +9,6 @@ public interface DeadLetterSource {
      * Called just before this thread acknowledges the message as dead-lettered. The {@code detail} gives the reason.
      */
     void beforeDeadLetter(MessageReference ref, String detail);
+
+    QueueRules rules();
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
-import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.delay.TimingWheel.Bucket;
@@ -18,13 +18,12 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 
 /**
  * Holds delayed messages of all protocols until they are due. Messages that are due soon are kept in memory, and the
  * others on disk, in internal queues called delay buckets.
  */
-public final class DelayEngine implements EnginePart {
+public final class DelayEngine implements SendStep.Provider {
     private final ActiveMQServer server;
     private final DelayDestinations destinations;
     private final DelayMeter meter = new DelayMeter();
@@ -58,8 +57,8 @@ public final class DelayEngine implements EnginePart {
     }
 
     @Override
-    public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(routing);
+    public SendStep sendStep() {
+        return routing;
     }
 
     /** Starts the scheduler that moves messages. */

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Decides where a delayed message is held, before it is first written. It stays in memory in its queue if it is due
  * soon and memory is available; otherwise it goes to a delay bucket, an internal queue on disk.
  */
-final class DelayRouting implements ActiveMQServerMessagePlugin {
+final class DelayRouting implements SendStep {
     private static final Logger LOG = LoggerFactory.getLogger(DelayRouting.class);
 
     /**
@@ -90,7 +90,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
      * duplicate id and would accept a retry without storing it.
      */
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+    public void beforeStore(Message message, RoutingContext context) {
         try {
             if (server.getMirrorController() != null) {
                 MirrorIds.remove(message);
@@ -117,11 +117,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
             message.setScheduledDeliveryTime(due);
             MessageEncoding.update(message);
         }
-        var queues = new ArrayList<Queue>();
-        context.getContexListing().values().forEach(list -> {
-            queues.addAll(list.getDurableQueues());
-            queues.addAll(list.getNonDurableQueues());
-        });
+        var queues = MessageRouter.queuesOf(context);
         if ((isNear(due, now) && queues.stream().noneMatch(DelayRouting::isPaging))
                 || !queues.stream()
                         .allMatch(queue -> destinations.find(queue.getID()).isPresent())) {
@@ -165,8 +161,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
      * and commits one of its own while it routes to a mirror.
      */
     @Override
-    public void afterMessageRoute(
-            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {
+    public void afterStore(Message message, RoutingContext context, RoutingStatus result) {
         if (!message.hasScheduledDeliveryTime() || result != RoutingStatus.OK) {
             return;
         }

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.delay.DelayDestinations.Destination;
 import io.quorummq.core.artemis.queue.delay.DeliveryPlanner.DeliveryPlan;
 import io.quorummq.core.artemis.queue.delay.DurableCommit.StoreStoppedException;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.delay.TimingWheel;
@@ -24,7 +25,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
@@ -262,7 +262,8 @@ final class DelayedMessageMover {
             MessageEncoding.update(copy);
         }
         destinations.setVisibleId(copy, copy.getMessageID(), ticket.shownId());
-        route(copy, to.stream().map(Destination::queue).toList(), tx);
+        MessageRouter.of(server)
+                .append(copy, to.stream().map(Destination::queue).toList(), tx);
         to.forEach(destination -> destination.arriving(tx));
         if (ticket.deliveries() > 0) {
             for (var destination : to) {
@@ -283,7 +284,7 @@ final class DelayedMessageMover {
     private void store(Message copy, DelayTicket ticket, Bucket bucket, Transaction tx) throws Exception {
         ticket.attachTo(copy);
         var due = planner.wakeTime(ticket, copy);
-        route(copy, List.of(buckets.get(bucket)), tx);
+        MessageRouter.of(server).append(copy, List.of(buckets.get(bucket)), tx);
         tx.addOperation(new TransactionOperationAbstract() {
             @Override
             public void afterCommit(Transaction committed) {
@@ -300,14 +301,6 @@ final class DelayedMessageMover {
     private Message copyOf(Message original) throws Exception {
         var copy = MessageCopier.copy(original, storage().generateID());
         return LargeServerMessageImpl.checkLargeMessage(copy, storage());
-    }
-
-    private void route(Message copy, List<? extends Queue> queues, Transaction tx) throws Exception {
-        var context = new RoutingContextImpl(tx);
-        for (var queue : queues) {
-            context.addQueue(queue.getAddress(), queue);
-        }
-        server.getPostOffice().processRoute(copy, context, false);
     }
 
     /**

@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.queue.plugin;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.extension.TransactionProperty;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
@@ -33,7 +34,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the hooks of Artemis, which run before a change is durable, into events that follow its commit. */
-final class EventSource implements ActiveMQServerMessagePlugin, ActiveMQServerQueuePlugin {
+final class EventSource implements SendStep, ActiveMQServerMessagePlugin, ActiveMQServerQueuePlugin {
     private static final int IS_POSTPONED = TransactionProperty.IS_POSTPONED.index();
 
     private static final int DEAD_LETTER_SOURCE = TransactionProperty.DEAD_LETTER_SOURCE.index();
@@ -81,15 +82,13 @@ final class EventSource implements ActiveMQServerMessagePlugin, ActiveMQServerQu
     }
 
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+    public void beforeStore(Message message, RoutingContext context) {
         var tx = context.getTransaction();
         if (tx != null) {
             MessageMapper.deadLetter(message)
                     .ifPresent(letter -> tx.putProperty(DEAD_LETTER_SOURCE, letter.sourceQueue()));
         }
-        var queues = context.getContexListing().values().stream()
-                .flatMap(listed ->
-                        Stream.concat(listed.getDurableQueues().stream(), listed.getNonDurableQueues().stream()))
+        var queues = MessageRouter.queuesOf(context).stream()
                 .filter(queue -> isReported(queue)
                         && !(queue.getPagingStore() instanceof EnginePagingStore pages && pages.dropsMessages()))
                 .toList();
@@ -97,8 +96,7 @@ final class EventSource implements ActiveMQServerMessagePlugin, ActiveMQServerQu
     }
 
     @Override
-    public void afterMessageRoute(
-            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {
+    public void afterStore(Message message, RoutingContext context, RoutingStatus result) {
         if (message.getUserContext(Arrival.class) instanceof Arrival arrival) {
             message.setUserContext(Arrival.class, null);
             if (result == RoutingStatus.OK) {

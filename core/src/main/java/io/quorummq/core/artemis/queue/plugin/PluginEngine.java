@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.queue.plugin;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MqttFields;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
@@ -35,7 +35,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** Runs the plugins of QuorumMQ's own API. Artemis does not know them, so they do not keep it from deferring queues. */
-public final class PluginEngine implements EnginePart, SendPolicies {
+public final class PluginEngine implements SendStep.Provider, SendPolicies {
     private final ActiveMQServer server;
     private final Function<String, TenantName> owners;
     private final InstantSource clock;
@@ -64,7 +64,16 @@ public final class PluginEngine implements EnginePart, SendPolicies {
     /** These hooks must run before a delayed message is rerouted to a bucket. */
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return plugins.hasListeners() ? List.of(new EventSource(server, owners, clock, plugins::publish)) : List.of();
+        return plugins.hasListeners() ? List.of(eventSource()) : List.of();
+    }
+
+    @Override
+    public SendStep sendStep() {
+        return plugins.hasListeners() ? eventSource() : new SendStep() {};
+    }
+
+    private EventSource eventSource() {
+        return new EventSource(server, owners, clock, plugins::publish);
     }
 
     @Override

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.queue.GateQueue;
 import java.util.LinkedHashMap;
@@ -11,26 +12,26 @@ import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents a send from being confirmed if its queue was deleted while the message was being sent. Artemis would still
  * add the message to the deleted queue, where it is lost. In that case, a JMS or AMQP transaction is rolled back and
  * stores nothing in any queue.
  */
-public final class DeletedQueueSendGuard implements ActiveMQServerMessagePlugin {
+public final class DeletedQueueSendGuard implements SendStep {
     private static final int PROPERTY = TransactionProperty.TARGET_QUEUES.index();
 
     @Override
-    public void beforeSend(
-            ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue) {
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
         if (tx != null && tx.getProperty(PROPERTY) == null) {
             var targets = new TargetQueues();
             tx.putProperty(PROPERTY, targets);
@@ -40,7 +41,7 @@ public final class DeletedQueueSendGuard implements ActiveMQServerMessagePlugin 
 
     /** Records the target queues of a transactional send. Must run before a delayed message is diverted to a bucket. */
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+    public void beforeStore(Message message, RoutingContext context) {
         var tx = context.getTransaction();
         if (tx != null && tx.getProperty(PROPERTY) instanceof TargetQueues targets) {
             context.getContexListing().values().forEach(queues -> {
@@ -52,9 +53,7 @@ public final class DeletedQueueSendGuard implements ActiveMQServerMessagePlugin 
 
     /** Checks the target queues of a send outside a client transaction, whose message is stored by now. */
     @Override
-    public void afterMessageRoute(
-            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result)
-            throws ActiveMQException {
+    public void afterStore(Message message, RoutingContext context, RoutingStatus result) throws ActiveMQException {
         var tx = context.getTransaction();
         if (result != RoutingStatus.OK || (tx != null && tx.getState() != Transaction.State.COMMITTED)) {
             return;

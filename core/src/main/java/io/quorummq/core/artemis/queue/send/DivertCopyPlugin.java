@@ -3,7 +3,9 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
-import io.quorummq.core.artemis.storage.message.DeadLetterCopies;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.routing.Routing;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -12,7 +14,10 @@ import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.postoffice.PostOffice;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.DivertImpl;
@@ -21,10 +26,10 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Artemis' diverts copy messages with {@link MessageCopier} and report to {@link DeadLetterCopies}. Artemis has no
+ * Makes Artemis' diverts copy messages with {@link MessageCopier} and route them with the {@link MessageRouter}. Artemis has no
  * hook for the copy that a divert makes.
  */
-public final class DivertCopyPlugin implements ActiveMQServerBindingPlugin {
+public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerBindingPlugin {
     @Override
     public void beforeAddBinding(Binding binding) {
         if (binding instanceof DivertBinding bound && bound.getDivert() instanceof DivertImpl divert) {
@@ -39,14 +44,30 @@ public final class DivertCopyPlugin implements ActiveMQServerBindingPlugin {
                 if (message instanceof AMQPLargeMessage && !forwardsTo(divert, context.getAddress(message))) {
                     arguments[0] = withCopier(message);
                 }
-                var isFirst = DeadLetterCopies.begin(message, context);
-                try {
-                    return invoke(method, divert, arguments);
-                } finally {
-                    DeadLetterCopies.end(isFirst);
-                }
+                return invoke(
+                        method, withRouter(divert, MessageRouter.of(server).routingOf(message, context)), arguments);
             }));
         }
+    }
+
+    /** Returns an equal divert for one message. Routing a copy is all that a divert asks of its post office. */
+    private Divert withRouter(Divert divert, Routing original) {
+        var router = proxy(PostOffice.class, (proxy, route, arguments) -> {
+            MessageRouter.of(server)
+                    .routeCopy(original, divert, Origin.DIVERT, (Message) arguments[0], (RoutingContext) arguments[1]);
+            return RoutingStatus.OK;
+        });
+        return new DivertImpl(
+                divert.getUniqueName(),
+                divert.getAddress(),
+                divert.getForwardAddress(),
+                divert.getRoutingName(),
+                divert.isExclusive(),
+                divert.getFilter(),
+                divert.getTransformer(),
+                router,
+                server.getStorageManager(),
+                divert.getRoutingType());
     }
 
     private static boolean forwardsTo(Divert divert, SimpleString address) {

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
+import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +18,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.federation.FederatedQueueConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerFederationPlugin;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 
 /**
  * Ensures that a message that federation fetches from another broker is acknowledged there only after it is stored
@@ -23,7 +25,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugi
  * the operation context of the first engine that used the thread; once that engine has stopped, the message is never
  * delivered.
  */
-public final class FederationDurabilityPlugin implements ActiveMQServerFederationPlugin, ActiveMQServerMessagePlugin {
+public final class FederationDurabilityPlugin implements ActiveMQServerFederationPlugin, SendStep {
     private static final int STORE_SECONDS_MAX = 30;
 
     private final ActiveMQServer server;
@@ -37,13 +39,12 @@ public final class FederationDurabilityPlugin implements ActiveMQServerFederatio
     public void beforeFederatedQueueConsumerMessageHandled(FederatedQueueConsumer consumer, Message message) {
         end();
         storing.put(Thread.currentThread(), new StorageOperation(server));
+        MessageRouter.expect(Origin.FEDERATION);
     }
 
     /** Waits until a federated message is durable. An exception thrown here leaves the message on the other broker. */
     @Override
-    public void afterMessageRoute(
-            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result)
-            throws ActiveMQException {
+    public void afterStore(Message message, RoutingContext context, RoutingStatus result) throws ActiveMQException {
         var operation = storing.isEmpty() ? null : storing.get(Thread.currentThread());
         if (operation == null) {
             return;
@@ -64,12 +65,8 @@ public final class FederationDurabilityPlugin implements ActiveMQServerFederatio
         end();
     }
 
-    /** Returns whether the current thread is storing a federated message. */
-    boolean isStoring() {
-        return !storing.isEmpty() && storing.containsKey(Thread.currentThread());
-    }
-
     private void end() {
+        MessageRouter.expect(Origin.OTHER);
         var operation = storing.remove(Thread.currentThread());
         if (operation != null) {
             operation.close();

@@ -2,15 +2,16 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
-import java.time.InstantSource;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.RoutingContext;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Dead-letters the messages of core bridges and core federation that exceed their queue's {@code maxMsgSize}. Neither
  * can handle a rejection: the other broker would send the same message again without end.
  */
-public final class OversizedMessagePlugin implements ActiveMQServerMessagePlugin {
+public final class OversizedMessagePlugin implements SendStep {
 
     private static final Logger LOG = LoggerFactory.getLogger(OversizedMessagePlugin.class);
 
@@ -26,18 +27,10 @@ public final class OversizedMessagePlugin implements ActiveMQServerMessagePlugin
 
     private final ActiveMQServer server;
     private final QueueLookup lookup;
-    private final FederationDurabilityPlugin federation;
-    private final InstantSource clock;
 
-    public OversizedMessagePlugin(
-            ActiveMQServer server,
-            GateQueueRegistry queues,
-            FederationDurabilityPlugin federation,
-            InstantSource clock) {
+    public OversizedMessagePlugin(ActiveMQServer server, GateQueueRegistry queues) {
         this.server = server;
         this.lookup = new QueueLookup(server, queues);
-        this.federation = federation;
-        this.clock = clock;
     }
 
     /**
@@ -64,10 +57,10 @@ public final class OversizedMessagePlugin implements ActiveMQServerMessagePlugin
 
     /** Never throws, because Artemis has already recorded the duplicate id and would accept a retry without storing it. */
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
-        var isFromBroker = hasClaimed(message) || federation.isStoring();
-        // The dead letter itself is routed without rejecting duplicates.
-        if (!isFromBroker || !rejectDuplicates || context.getQueueCount() == 0) {
+    public void beforeStore(Message message, RoutingContext context) {
+        var routing = MessageRouter.of(server).routingOf(message, context);
+        var isFromBroker = hasClaimed(message) || routing.root().origin() == Origin.FEDERATION;
+        if (!isFromBroker || context.getQueueCount() == 0) {
             return;
         }
         try {
@@ -94,11 +87,9 @@ public final class OversizedMessagePlugin implements ActiveMQServerMessagePlugin
     }
 
     private void deadLetter(Message message, GateQueue queue, RoutingContext context) throws Exception {
-        var own = queue.rules().deadLetterTarget().orElse(null);
-        var isMoved =
-                new DeadLetterMover(server, clock).storeInstead(queue, message, own, REASON, context.getTransaction());
+        var isMoved = DeadLetters.of(server).storeInstead(queue, message, REASON, context.getTransaction());
         if (isMoved) {
-            context.clear().setReusable(false);
+            MessageRouter.of(server).routingOf(message, context).replacedByDeadLetter();
         }
         LOG.warn(
                 "Queue {}: message {} from another broker is larger than maxMsgSize; {}",

@@ -2,33 +2,31 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.thread.OffsetClock;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
-import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the rules for producers that use JMS, AMQP or any other Artemis protocol. A message is rejected before it is
  * checked against the duplicate cache or routed, so a rejection leaves no partial state. AMQP producers see the outcome
  * {@code rejected} with {@code amqp:resource-limit-exceeded}, and JMS producers get an exception.
  */
-public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
+public final class ProducerRulesPlugin implements SendStep {
     private final ActiveMQServer server;
     private final SendPolicy policy;
     private final InstantSource clock;
@@ -47,13 +45,8 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
     }
 
     @Override
-    public void beforeSend(
-            ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address)
             throws ActiveMQException {
-        var address = message.getAddressSimpleString();
-        if (address == null) {
-            return;
-        }
         try {
             var send = new ClientSend(session, tx, message, address, null, clock);
             var isManagement = address.equals(server.getConfiguration().getManagementAddress());
@@ -71,13 +64,7 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
 
     /** Fails the transaction of a message that was rejected later, while it was being routed. */
     @Override
-    public void onSendException(
-            ServerSession session,
-            Transaction tx,
-            Message message,
-            boolean direct,
-            boolean noAutoCreateQueue,
-            Exception failure) {
+    public void onSendFailure(ServerSession session, @Nullable Transaction tx, Message message, Exception failure) {
         if (failure instanceof SendRejectedException rejection) {
             SendTransaction.fail(session, tx, rejection);
         }
@@ -90,7 +77,7 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
         prepare(send);
     }
 
-    /** Validates the message, sets its delivery time, arrival time and durability, and checks the remaining limits. */
+    /** Validates the message, sets its delivery time and durability, and checks the remaining limits. */
     private void prepare(ClientSend send) throws ActiveMQException {
         var session = send.session();
         var message = send.message();
@@ -106,7 +93,6 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
         changed |= classicDelays.apply(session, message);
         changed |= delays.apply(message);
         OversizedMessagePlugin.claimIfBridged(message);
-        var governed = false;
         var target = lookup.targetOf(message, address);
         if (target.isPresent()) {
             var queue = target.get();
@@ -115,36 +101,15 @@ public final class ProducerRulesPlugin implements ActiveMQServerMessagePlugin {
                         "queue " + queue.getName() + " is being deleted", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
             }
             if (queue.isTemporary()) {
-                if (hasNoTimestamp(message)) {
-                    MessageMapper.stamp(message, clock.millis());
-                }
                 return;
             }
             policy.check(SendPath.CLIENT_QUEUE, send.withQueue(queue));
-            governed = queue.rules().record().filter(QueueRecord::governed).isPresent();
-            if (governed) {
-                MessageMapper.stamp(message, clock.millis());
-            }
-        }
-        // If the clock has been advanced, the producer's timestamp would make the message appear old already.
-        if (offset > 0 || (!governed && hasNoTimestamp(message))) {
-            MessageMapper.stamp(message, clock.millis());
-        } else if (!governed && message instanceof ICoreMessage) {
-            changed |= MessageMapper.removeStamp(message);
         }
         changed |= makeDurable(message, address);
         policy.check(SendPath.CLIENT_STORAGE, send);
         if (changed) {
             MessageEncoding.update(message);
         }
-    }
-
-    /**
-     * Returns whether the message has no timestamp. The age of such a message is counted from its arrival; other
-     * messages do not need the extra property.
-     */
-    private static boolean hasNoTimestamp(Message message) {
-        return message.getTimestamp() <= 0;
     }
 
     /**

@@ -2,7 +2,8 @@
 package io.quorummq.core.artemis.queue.trace;
 
 import io.quorummq.core.Accounts;
-import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TracePage;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Maintains the message traces of all queues and topics. A trace records the events in a message's life, such as its
  * send, deliveries and deletion.
  */
-public final class TraceEngine implements EnginePart, Traces {
+public final class TraceEngine implements SendStep.Provider, Traces {
     private static final Duration WRITE_PAUSE = Duration.ofSeconds(1);
 
     private final ActiveMQServer server;
@@ -72,7 +73,12 @@ public final class TraceEngine implements EnginePart, Traces {
 
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(new TracePlugin(this));
+        return List.of(new TracePlugin(this, MessageRouter.of(server)));
+    }
+
+    @Override
+    public SendStep sendStep() {
+        return new TracePlugin(this, MessageRouter.of(server));
     }
 
     @Override

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.trace;
 
+import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Routing;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.trace.TraceDestination;
@@ -26,54 +29,39 @@ import org.jspecify.annotations.Nullable;
  * Traces the events that a queue is not notified of: a message being sent to it, and a message being delivered to a JMS
  * or AMQP consumer.
  */
-final class TracePlugin implements ActiveMQServerMessagePlugin {
+final class TracePlugin implements SendStep, ActiveMQServerMessagePlugin {
     private final TraceEngine engine;
     private final TraceRecorder recorder;
+    private final MessageRouter router;
 
-    TracePlugin(TraceEngine engine) {
+    TracePlugin(TraceEngine engine, MessageRouter router) {
+        this.router = router;
         this.engine = engine;
         this.recorder = engine.recorder();
     }
 
     @Override
-    public void beforeSend(
-            ServerSession session,
-            @Nullable Transaction tx,
-            Message message,
-            boolean direct,
-            boolean noAutoCreateQueue) {
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
         TraceClientContext.enter(() -> TraceClientContext.nameOf(session));
     }
 
     @Override
-    public void afterSend(
-            ServerSession session,
-            @Nullable Transaction tx,
-            Message message,
-            boolean direct,
-            boolean noAutoCreateQueue,
-            RoutingStatus result) {
+    public void afterSend(ServerSession session, @Nullable Transaction tx, Message message, RoutingStatus result) {
         TraceClientContext.leave();
     }
 
     @Override
-    public void onSendException(
-            ServerSession session,
-            @Nullable Transaction tx,
-            Message message,
-            boolean direct,
-            boolean noAutoCreateQueue,
-            Exception e) {
+    public void onSendFailure(ServerSession session, @Nullable Transaction tx, Message message, Exception failure) {
         TraceClientContext.leave();
     }
 
     /** Creates the events for a send. Runs before a delayed message is diverted from its queues to a bucket. */
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+    public void beforeStore(Message message, RoutingContext context) {
         var events = new ArrayList<TraceEvent>(0);
         var address = context.getAddress(message);
         if (engine.topics().isTraced(address) && isPublish(context)) {
-            published(message, address, events);
+            published(message, router.routingOf(message, context), events);
         }
         for (var queues : context.getContexListing().values()) {
             queues.getDurableQueues().forEach(queue -> routed(message, queue, events));
@@ -97,7 +85,8 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
                 .noneMatch(queue -> queue.getRoutingType() == RoutingType.ANYCAST);
     }
 
-    private void published(Message message, SimpleString address, List<TraceEvent> events) {
+    private void published(Message message, Routing routing, List<TraceEvent> events) {
+        var address = routing.address();
         var topic = TraceDestination.topic(address.toString());
         var traced = TraceRecorder.describe(message);
         var now = recorder.now();
@@ -106,10 +95,12 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
         ForwardOrigin.of(message)
                 .ifPresent(from -> events.add(
                         new TraceEvent(now, TraceStage.FORWARDED, topic, "", traced, from.user(), from.detail())));
-        engine.topics()
-                .queuesFor(address, message)
-                .forEach((subscription, queue) -> events.add(
-                        new TraceEvent(now, TraceStage.STORED, topic, subscription, traced, "", "in queue " + queue)));
+        engine.topics().queuesFor(address, message).forEach((subscription, queue) -> {
+            if (!routing.hasFailedAt(queue.address())) {
+                events.add(new TraceEvent(
+                        now, TraceStage.STORED, topic, subscription, traced, "", "in queue " + queue.value()));
+            }
+        });
     }
 
     private void routed(Message message, Queue queue, List<TraceEvent> events) {
@@ -125,7 +116,6 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
                             events.add(target.trace().event(TraceStage.FORWARDED, traced, from.user(), from.detail())));
         }
         if (queue.getPagingStore() instanceof EnginePagingStore pages && pages.dropsMessages()) {
-            events.add(target.trace().event(TraceStage.DELETED, traced, "", "dropped by a full address"));
             return;
         }
         var due = MessageMapper.dueMillis(message);
@@ -144,8 +134,7 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
     }
 
     @Override
-    public void afterMessageRoute(
-            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {
+    public void afterStore(Message message, RoutingContext context, RoutingStatus result) {
         var id = message.getMessageID();
         if (recorder.isBeingStored(id)) {
             recorder.whenDurable(context.getTransaction(), () -> recorder.stored(id), () -> recorder.storeAborted(id));
@@ -153,8 +142,7 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
     }
 
     @Override
-    public void onMessageRouteException(
-            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, Exception e) {
+    public void onStoreFailure(Message message) {
         recorder.storeAborted(message.getMessageID());
     }
 

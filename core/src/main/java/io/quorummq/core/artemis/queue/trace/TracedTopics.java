@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.trace;
 
+import io.quorummq.core.message.QueueName;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -14,5 +15,5 @@ public interface TracedTopics {
     String subscriptionOf(SimpleString queue);
 
     /** Returns the queues that get a copy of the message from the topic at this address, keyed by subscription name. */
-    Map<String, String> queuesFor(SimpleString address, Message message);
+    Map<String, QueueName> queuesFor(SimpleString address, Message message);
 }

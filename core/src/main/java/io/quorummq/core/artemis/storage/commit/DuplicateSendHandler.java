@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.commit;
 
+import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.time.InstantSource;
@@ -19,7 +20,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Handles sends that are retried with the same duplicate id, for all protocols. Artemis confirms a retry as soon as it
  * finds the id in memory, even though the original message may not be durable yet and may never be stored.
  */
-public final class DuplicateSendHandler implements ActiveMQServerMessagePlugin, ActiveMQServerQueuePlugin {
+public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueuePlugin {
     private static final Object HAS_ID = new Object();
 
     private final ActiveMQServer server;
@@ -135,15 +135,12 @@ public final class DuplicateSendHandler implements ActiveMQServerMessagePlugin, 
     }
 
     @Override
-    public void beforeSend(
-            ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue) {
-        var address = message.getAddressSimpleString();
-        if (address != null
-                && !(all(server.getPostOffice()).get(address) instanceof TrackingDuplicateIdCache)
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
+        if (!(all(server.getPostOffice()).get(address) instanceof TrackingDuplicateIdCache)
                 && message.getDuplicateIDBytes() != null) {
             ids(address);
         }
-        if (address != null && message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null) {
+        if (message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null) {
             load(server.getPostOffice(), PostOfficeImpl.BRIDGE_CACHE_STR.concat(address));
         }
     }
@@ -153,7 +150,7 @@ public final class DuplicateSendHandler implements ActiveMQServerMessagePlugin, 
      * lookup moves the position of an AMQP message's buffer while another thread may be copying that buffer to a page.
      */
     @Override
-    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+    public void beforeStore(Message message, RoutingContext context) {
         if (context.getTransaction() != null && message.getDuplicateIDBytes() != null) {
             message.setUserContext(HAS_ID, true);
         }
@@ -166,13 +163,7 @@ public final class DuplicateSendHandler implements ActiveMQServerMessagePlugin, 
      *     mode
      */
     @Override
-    public void afterSend(
-            ServerSession session,
-            @Nullable Transaction tx,
-            Message message,
-            boolean direct,
-            boolean noAutoCreateQueue,
-            RoutingStatus result)
+    public void afterSend(ServerSession session, @Nullable Transaction tx, Message message, RoutingStatus result)
             throws ActiveMQException {
         var isRepeated = result == RoutingStatus.DUPLICATED_ID;
         if (!isRepeated && (tx == null || message.getUserContext(HAS_ID) == null)) {
@@ -206,13 +197,7 @@ public final class DuplicateSendHandler implements ActiveMQServerMessagePlugin, 
     }
 
     @Override
-    public void onSendException(
-            ServerSession session,
-            Transaction tx,
-            Message message,
-            boolean direct,
-            boolean noAutoCreateQueue,
-            Exception failure)
+    public void onSendFailure(ServerSession session, @Nullable Transaction tx, Message message, Exception failure)
             throws ActiveMQException {
         try {
             TrackingDuplicateIdCache.rollBackRouted();

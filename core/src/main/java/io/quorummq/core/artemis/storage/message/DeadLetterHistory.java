@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.storage.message;
 
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
 import java.util.ArrayList;
@@ -45,11 +46,25 @@ public final class DeadLetterHistory {
      */
     public static List<DeadLetterEvent> of(Message message) {
         var events = recorded(message);
-        if (events.isEmpty() || message.getBrokerProperty(MessageMapper.DEAD_LETTER_REASON) == null) {
+        var isExpiryRecorded = message.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) != null
+                && !hasUnrecordedExpiry(events, message);
+        if (events.isEmpty()
+                || (message.getBrokerProperty(MessageMapper.DEAD_LETTER_REASON) == null && !isExpiryRecorded)) {
             MessageMapper.deadLetter(message)
                     .ifPresent(cause -> events.add(new DeadLetterEvent(deadLetteredMillis(message), cause, 0)));
         }
         return events;
+    }
+
+    private static boolean hasUnrecordedExpiry(List<DeadLetterEvent> events, Message message) {
+        return message.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) instanceof Long expired
+                && events.stream().noneMatch(event -> event.time() == expired);
+    }
+
+    /** Records in the copy of an expired message which queue it has left, because a divert overwrites that marker. */
+    public static void keepExpirySource(Message expired, Message copy) {
+        write(copy, of(expired));
+        MessageEncoding.update(copy);
     }
 
     private static List<DeadLetterEvent> recorded(Message message) {
@@ -72,7 +87,7 @@ public final class DeadLetterHistory {
      */
     static String lastQueue(Message message, String marked) {
         var events = recorded(message);
-        var last = events.isEmpty()
+        var last = events.isEmpty() || hasUnrecordedExpiry(events, message)
                 ? marked
                 : events.get(events.size() - 1).cause().sourceQueue();
         return last.equals(LineSanitizer.of(marked, TEXT_LENGTH_MAX)) ? marked : last;

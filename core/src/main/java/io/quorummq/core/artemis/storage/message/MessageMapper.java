@@ -83,18 +83,11 @@ public final class MessageMapper {
                 ENQUEUED, ByteBuffer.allocate(Long.BYTES).putLong(now).array());
     }
 
-    /**
-     * Removes the enqueue time of a previous queue, which is still present when a core client forwards a received
-     * message.
-     *
-     * @return whether the message had an enqueue time
-     */
-    public static boolean removeStamp(Message message) {
-        if (!message.containsProperty(ENQUEUED)) {
-            return false;
+    /** Removes the enqueue time of a previous queue, which is still present when a core client forwards a received message. */
+    public static void removeStamp(Message message) {
+        if (message.containsProperty(ENQUEUED)) {
+            message.removeProperty(ENQUEUED);
         }
-        message.removeProperty(ENQUEUED);
-        return true;
     }
 
     /** Returns when the message was enqueued, or 0 if neither the broker nor the producer recorded a time. */
@@ -137,7 +130,7 @@ public final class MessageMapper {
         if (reason == null && !isExpired && !isOriginalAddress(message, queue)) {
             return Optional.empty(); // This is a divert's copy, whose original queue property names the divert.
         }
-        var source = reason == null || isExpired || isOriginalAddress(message, queue)
+        var source = isOriginalAddress(message, queue)
                 ? queue.toString()
                 : DeadLetterHistory.lastQueue(message, queue.toString());
         return Optional.of(new DeadLetter(source, reason != null ? reason.toString() : isExpired ? "expired" : ""));

@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.message.unreadable.MessageProbe;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
+import org.apache.activemq.artemis.core.server.impl.QueueImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a message in its queue if Artemis moves it to a target that does not store it. Artemis acknowledges a message
+ * that it has expired, moved, retried or dead-lettered whatever has become of the copy.
+ */
+final class MoveGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(MoveGuard.class);
+
+    /** A request ends after this many failures, because a paged message that stays is read into memory. */
+    private static final int KEPT_MAX = 100;
+    /** An expired message that stays counts as in delivery for this time, or it would expire again without pause. */
+    private static final int EXPIRY_RETRY_SECONDS = 10;
+
+    private static final ThreadLocal<Request> REQUEST = new ThreadLocal<>();
+
+    private final QueueImpl queue;
+    private final ActiveMQServer server;
+    private final InstantSource clock;
+
+    /** An operation of Artemis that moves the matching messages and returns their number. */
+    interface Move {
+        int run(Filter filter) throws Exception;
+    }
+
+    private record Kept(MessageReference ref, boolean isUnread, NotStored failure) {}
+
+    private static final class Request {
+        private final List<Kept> kept = new ArrayList<>();
+        private @Nullable Transaction tx;
+    }
+
+    MoveGuard(QueueImpl queue, ActiveMQServer server, InstantSource clock) {
+        this.queue = queue;
+        this.server = server;
+        this.clock = clock;
+    }
+
+    /** Runs a request of Artemis' management API, and returns how many messages have left. It fails if all had to stay. */
+    int run(Origin origin, @Nullable Filter filter, Move move) throws Exception {
+        var request = new Request();
+        var readable = MessageProbe.readable(filter);
+        REQUEST.set(request);
+        MessageRouter.expect(origin);
+        int matched;
+        try {
+            matched = move.run(
+                    new PredicateMessageFilter(message -> request.kept.size() < KEPT_MAX && readable.match(message)));
+        } finally {
+            MessageRouter.expect(Origin.OTHER);
+            REQUEST.remove();
+            request.kept.forEach(this::putBack);
+            // After a failure, Artemis abandons its transaction with the messages that it has taken.
+            if (request.tx != null && request.tx.getState() != Transaction.State.COMMITTED) {
+                request.tx.rollback();
+            }
+        }
+        if (!request.kept.isEmpty()) {
+            var text = "messages stay in queue " + queue.getName() + ", because "
+                    + request.kept.get(0).failure().describe();
+            if (matched == request.kept.size()) {
+                throw new ActiveMQIllegalStateException("the " + text);
+            }
+            LOG.warn("Some {}", text);
+        }
+        return matched - request.kept.size();
+    }
+
+    /** Works like {@link #run} for a request about one message. */
+    boolean runForOne(Origin origin, Callable<Boolean> move) throws Exception {
+        return run(origin, null, all -> move.call() ? 1 : 0) > 0;
+    }
+
+    /** Returns whether an acknowledgement must be left out because it ends a failed move. The message then stays. */
+    boolean keeps(@Nullable Transaction tx, MessageReference ref, AckReason reason, boolean delivering) {
+        var outcome = tx == null ? null : MessageRouter.takeOutcomeOfMove(tx);
+        if (tx == null || outcome == null) {
+            return false;
+        }
+        var request = reason == AckReason.EXPIRED ? null : REQUEST.get();
+        if (request != null) {
+            return keeps(request, tx, ref, outcome);
+        }
+        if (!(outcome instanceof NotStored failure)) {
+            return false;
+        }
+        if (!delivering) {
+            queue.incDelivering(ref);
+        }
+        DeadLetters.of(server).warnOfKept(queue, ref.getMessageID(), failure);
+        var unused = server.getScheduledPool()
+                .schedule(
+                        () -> queue.getExecutor().execute(() -> putBack(new Kept(ref, false, failure))),
+                        EXPIRY_RETRY_SECONDS,
+                        TimeUnit.SECONDS);
+        return true;
+    }
+
+    private boolean keeps(Request request, Transaction tx, MessageReference ref, RoutingOutcome outcome) {
+        request.tx = tx;
+        // Artemis holds the queue's monitor for the messages in memory, but not for those on unread pages.
+        return outcome instanceof NotStored failure
+                && request.kept.add(new Kept(ref, !Thread.holdsLock(queue), failure));
+    }
+
+    private void putBack(Kept kept) {
+        var ref = kept.ref();
+        if (kept.isUnread()) {
+            queue.addTail(ref, false);
+        } else {
+            // A last-value queue takes a message that arrives as if from its scheduler for the newest of its key.
+            var isReplaced = queue instanceof LastValueQueue values
+                    && ref.getLastValueProperty() != null
+                    && values.getLastValueKeys().contains(ref.getLastValueProperty());
+            queue.addSorted(List.of(ref), !isReplaced);
+        }
+        queue.decDelivering(ref);
+    }
+
+    /**
+     * Dead-letters a message that an administrator has selected, or that a consumer rejects. If no dead-letter queue takes
+     * it, it stays available, whereas Artemis would discard it.
+     *
+     * @return whether the message was moved
+     */
+    boolean deadLetter(@Nullable Transaction tx, MessageReference ref) throws Exception {
+        var request = REQUEST.get();
+        if (tx == null || request == null) {
+            return reject(ref);
+        }
+        var deadLetters = DeadLetters.of(server);
+        var target = deadLetters.targets().configured(queue);
+        if (target.isEmpty()) {
+            queue.decDelivering(ref);
+            throw new ActiveMQIllegalStateException("queue " + queue.getName()
+                    + " has no dead-letter queue: broker.xml sets no dead-letter-address for it, or that address"
+                    + " has no queue");
+        }
+        return !keeps(request, tx, ref, deadLetters.moveForAdministrator(queue, ref, target.get(), tx));
+    }
+
+    private boolean reject(MessageReference ref) throws Exception {
+        if (OpenWireDuplicateBypass.takeRejection(ref)) {
+            ref.decrementDeliveryCount(); // The application has not seen this delivery.
+            if (queue.checkRedelivery(ref, clock.millis(), true).getA()) {
+                queue.addSorted(List.of(ref), false);
+            }
+            return false;
+        }
+        var deadLetters = DeadLetters.of(server);
+        var targets = deadLetters.targets();
+        for (var target : Stream.of(targets.of(queue), targets.configured(queue))
+                .distinct()
+                .toList()) {
+            if (deadLetters.moveDelivered(queue, ref, target, "rejected by a consumer")) {
+                return true;
+            }
+        }
+        queue.cancel(ref, clock.millis());
+        queue.deliverAsync();
+        return false;
+    }
+}

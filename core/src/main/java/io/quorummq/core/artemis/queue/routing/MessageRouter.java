@@ -1,0 +1,370 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.routing;
+
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.extension.TransactionProperty;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
+import io.quorummq.core.queue.MessageEnd;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Divert;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only way into a queue. It follows each message and its copies through Artemis' post office, which confirms a
+ * message whether or not a queue takes it, and returns what has become of it.
+ */
+public final class MessageRouter implements SendStep {
+    /** Ends a cycle of diverts before the stack does. */
+    private static final int DEPTH_MAX = 64;
+
+    private static final int LAST_MOVE = TransactionProperty.LAST_MOVE.index();
+    private static final ThreadLocal<ThreadState> THREAD = ThreadLocal.withInitial(ThreadState::new);
+
+    private final ActiveMQServer server;
+    private final TargetInspector targets;
+    private final UnstoredMessages unstored;
+
+    /** The server of an engine. */
+    public interface Owner {
+        MessageRouter router();
+    }
+
+    private static final class ThreadState {
+        private @Nullable Routing current;
+        private Origin expected = Origin.OTHER;
+    }
+
+    public MessageRouter(ActiveMQServer server, UnstoredMessages unstored) {
+        this.server = server;
+        this.targets = new TargetInspector(server);
+        this.unstored = unstored;
+    }
+
+    public static MessageRouter of(ActiveMQServer server) {
+        return ((Owner) server).router();
+    }
+
+    /** Routes a message to its address, unless it is a duplicate. */
+    public RoutingOutcome route(Message message, Origin origin, RoutingContext context) throws Exception {
+        var routing = new Routing(origin, message, context, context.getTransaction());
+        var status = run(routing, () -> server.getPostOffice().route(message, context, false));
+        return status == RoutingStatus.DUPLICATED_ID ? RoutingOutcome.Accepted.DUPLICATE : routing.outcome();
+    }
+
+    /**
+     * Routes a message that has been accepted before, even if its duplicate id is known.
+     *
+     * @param only the binding that gets the message, or null for those of its address
+     */
+    public RoutingOutcome transfer(Message message, Origin origin, RoutingContext context, @Nullable Binding only)
+            throws Exception {
+        var routing = new Routing(origin, message, context, context.getTransaction());
+        routing.only = only;
+        run(routing, () -> server.getPostOffice().route(message, context, false, false, only));
+        return routing.outcome();
+    }
+
+    /**
+     * Lets a session route the message of its client.
+     *
+     * @param address the address as the session has resolved it
+     * @param tx the transaction, or null if the send is not part of one
+     */
+    public RoutingStatus send(
+            Message message,
+            SimpleString address,
+            RoutingContext context,
+            @Nullable Transaction tx,
+            Callable<RoutingStatus> session)
+            throws Exception {
+        var isManagement = address.equals(server.getConfiguration().getManagementAddress());
+        var routing = new Routing(isManagement ? Origin.OTHER : Origin.CLIENT, message, context, tx);
+        routing.address = address;
+        return run(routing, session);
+    }
+
+    /** Returns the address that this thread has passed to {@link #send}. */
+    public SimpleString addressOfSend(Message message) {
+        var current = THREAD.get().current;
+        return current == null ? message.getAddressSimpleString() : current.address;
+    }
+
+    /** Routes the copy that a divert or a subscription has made. Its outcome becomes a part of the original's. */
+    public void routeCopy(Routing original, Divert divert, Origin origin, Message copy, RoutingContext context)
+            throws Exception {
+        if (original.only != null && !divert.isExclusive()) {
+            UnstoredMessages.deleteBody(copy);
+            return;
+        }
+        if (original.depth >= DEPTH_MAX) {
+            UnstoredMessages.deleteBody(copy);
+            throw abort(
+                    original.root,
+                    new ActiveMQIllegalStateException("the message to " + original.root.address
+                            + " was copied more than " + DEPTH_MAX + " times in a row; look for a cycle of diverts"));
+        }
+        original.hasCopies = true;
+        original.isReplaced |= divert.isExclusive();
+        if (original.leavesQueue()) {
+            // The target may know the id from the first send.
+            context.setDuplicateDetection(false);
+        }
+        if (original.origin == Origin.EXPIRY) {
+            DeadLetterHistory.keepExpirySource(original.message, copy);
+        }
+        run(
+                new Routing(origin, copy, context, context.getTransaction(), original, divert),
+                () -> server.getPostOffice().route(copy, context, false));
+    }
+
+    /**
+     * Writes a message to queues that an earlier routing has chosen, without any step or plugin.
+     *
+     * @throws ActiveMQAddressFullException if an address has not stored it, so that the transaction must be rolled back
+     */
+    public void append(Message message, List<? extends Queue> queues, @Nullable Transaction tx) throws Exception {
+        var context = new RoutingContextImpl(tx);
+        queues.forEach(queue -> context.addQueue(queue.getAddress(), queue));
+        server.getPostOffice().processRoute(message, context, false);
+        var full = EnginePagingStore.addressesThatDropped(message);
+        if (!full.isEmpty()) {
+            throw new ActiveMQAddressFullException("address " + full.get(0) + " is full");
+        }
+    }
+
+    private RoutingStatus run(Routing routing, Callable<RoutingStatus> artemis) throws Exception {
+        var thread = THREAD.get();
+        var outer = thread.current;
+        thread.current = routing;
+        try {
+            var status = artemis.call();
+            if (status == RoutingStatus.DUPLICATED_ID) {
+                unstored.addDuplicate(routing);
+            }
+            return status;
+        } catch (Exception e) {
+            unstored.deleteSpares(routing.root);
+            throw e;
+        } finally {
+            thread.current = outer;
+        }
+    }
+
+    /** Names the origin of the messages that Artemis itself routes on this thread, until it is reset to {@code OTHER}. */
+    public static void expect(Origin origin) {
+        THREAD.get().expected = origin;
+    }
+
+    /** Returns the outcome of the copy if Artemis has just routed one to move a message in the transaction. */
+    public static @Nullable RoutingOutcome takeOutcomeOfMove(Transaction tx) {
+        if (!(tx.getProperty(LAST_MOVE) instanceof Routing move)) {
+            return null;
+        }
+        tx.putProperty(LAST_MOVE, null);
+        return move.outcome();
+    }
+
+    /** Returns the routing of a message that has not been stored yet. It begins one if Artemis routes on its own. */
+    public Routing routingOf(Message message, RoutingContext context) {
+        var routing = find(message, context);
+        if (routing == null) {
+            routing = adopt(message, context);
+        }
+        // A session can replace the message, and a redirection replaces the context.
+        routing.message = message;
+        routing.context = context;
+        routing.address = context.getAddress(message);
+        return routing;
+    }
+
+    private static @Nullable Routing find(Message message, RoutingContext context) {
+        var current = THREAD.get().current;
+        if (current != null && current.context == context) {
+            return current;
+        }
+        return message.getUserContext(Routing.class) instanceof Routing noted
+                        && (noted.context == context || noted.isRedirected)
+                ? noted
+                : null;
+    }
+
+    private Routing adopt(Message message, RoutingContext context) {
+        var origin = originOf(message, context);
+        var routing =
+                new Routing(origin, message, context, origin == Origin.FEDERATION ? null : context.getTransaction());
+        message.setUserContext(Routing.class, routing);
+        if (routing.leavesQueue()) {
+            context.getTransaction().putProperty(LAST_MOVE, routing);
+        }
+        // Artemis writes the queue of a retried AMQP message where its routing does not look for it.
+        if (origin == Origin.RETRY
+                && message instanceof AMQPMessage
+                && message.removeProperty(Message.HDR_ROUTE_TO_IDS) instanceof byte[] id
+                && id.length == Long.BYTES) {
+            routing.only = QueueAddress.bindingsOf(server, routing.address).stream()
+                    .filter(binding -> binding instanceof LocalQueueBinding
+                            && binding.getID() == ByteBuffer.wrap(id).getLong())
+                    .findAny()
+                    .orElse(null);
+        }
+        return routing;
+    }
+
+    private static Origin originOf(Message message, RoutingContext context) {
+        var thread = THREAD.get();
+        var isMove = context.getTransaction() != null
+                && context.getMirrorSource() == null
+                && message.getBrokerProperty(Message.HDR_ORIGINAL_QUEUE) != null;
+        // The expiry scan has no hook, but only an expiry keeps its move from the mirrors.
+        if (isMove
+                && context.getMirrorOption() == RoutingContext.MirrorOption.disabled
+                && message.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) != null) {
+            return Origin.EXPIRY;
+        }
+        var isExpected = thread.expected == Origin.FEDERATION ? thread.current == null : isMove;
+        return isExpected ? thread.expected : Origin.OTHER;
+    }
+
+    @Override
+    public void beforeStore(Message message, RoutingContext context) throws ActiveMQException {
+        var routing = routingOf(message, context);
+        try {
+            var hasNoQueue = context.getQueueCount() == 0;
+            if (hasNoQueue && isRedirectedByArtemis(routing)) {
+                routing.isRedirected = true;
+                message.setUserContext(Routing.class, routing);
+                return;
+            }
+            if (!hasNoQueue && routing.origin == Origin.RETRY && routing.only != null && !routing.isRedirected) {
+                routing.only.route(message, context.clear().setReusable(false));
+            }
+            if (context.getQueueCount() > 0) {
+                leaveOutFullAddresses(routing);
+                routing.root.stored += context.getContexListing().size();
+            } else if (!routing.isReplaced && routing.origin != Origin.OTHER) {
+                var failure = targets.whyNoQueue(routing);
+                if (failure.isPresent()) {
+                    unstored.add(routing, failure.get());
+                }
+            }
+            if (!routing.isCopy()) {
+                unstored.settle(routing);
+            }
+        } catch (Exception e) {
+            UnstoredMessages.deleteBody(message);
+            throw abort(routing.root, e);
+        }
+    }
+
+    private boolean isRedirectedByArtemis(Routing routing) {
+        var isDirect = routing.origin == Origin.MOVE || (routing.only != null && routing.origin != Origin.RETRY);
+        return !isDirect && !routing.isRedirected && !routing.isReplaced && targets.redirects(routing.address);
+    }
+
+    /**
+     * Keeps a message from full addresses where Artemis would do more harm: it fails the transaction, which other moved
+     * messages share, and deletes the body of a large message, which other addresses share.
+     */
+    private void leaveOutFullAddresses(Routing routing) throws ActiveMQException {
+        var context = routing.context;
+        var sharesBody = routing.message.isLargeMessage()
+                && context.getContexListing().size() > 1
+                && !routing.message.hasScheduledDeliveryTime();
+        if (!routing.leavesQueue() && !sharesBody) {
+            return;
+        }
+        var queues = queuesOf(context);
+        var full = queues.stream()
+                .filter(queue -> !InternalQueues.OUTBOX.include(queue.getName()))
+                .filter(queue -> queue.getPagingStore() instanceof EnginePagingStore pages
+                        && (pages.dropsMessages() || (routing.leavesQueue() && pages.rejectsMessages())))
+                .toList();
+        if (full.isEmpty()) {
+            return;
+        }
+        context.clear().setReusable(false);
+        for (var queue : queues) {
+            if (full.contains(queue)) {
+                unstored.add(routing, new NotStored(MessageEnd.ADDRESS_FULL, queue.getAddress(), queue));
+            } else {
+                context.addQueue(queue.getAddress(), queue);
+            }
+        }
+    }
+
+    /** Ends the transaction as Artemis does for a full address. Its duplicate id would otherwise confirm a retry. */
+    private static ActiveMQException abort(Routing root, Exception cause) {
+        var error = cause instanceof ActiveMQException known
+                ? known
+                : new ActiveMQException(
+                        "failed to route a message to " + root.address + ": " + cause,
+                        cause,
+                        ActiveMQExceptionType.INTERNAL_ERROR);
+        try {
+            if (root.tx != null) {
+                root.tx.markAsRollbackOnly(error);
+            } else if (root.context.getTransaction() != null) {
+                root.context.getTransaction().rollback();
+            }
+        } catch (Exception e) {
+            error.addSuppressed(e);
+        }
+        return error;
+    }
+
+    @Override
+    public void afterStore(Message message, RoutingContext context, RoutingStatus result) {
+        var full = EnginePagingStore.addressesThatDropped(message);
+        var routing = full.isEmpty() || result != RoutingStatus.OK ? null : find(message, context);
+        if (routing != null) {
+            routing.root.stored -= full.size();
+            queuesOf(context).stream()
+                    .filter(queue -> full.contains(queue.getAddress()))
+                    .forEach(queue -> unstored.addDropped(
+                            routing, new NotStored(MessageEnd.ADDRESS_FULL, queue.getAddress(), queue)));
+        }
+        if (message.getUserContext(Routing.class) != null) {
+            message.setUserContext(Routing.class, null);
+        }
+    }
+
+    /** Returns the queues that are about to get the message of the context. */
+    public static List<Queue> queuesOf(RoutingContext context) {
+        var queues = new ArrayList<Queue>(context.getQueueCount());
+        for (var listed : context.getContexListing().values()) {
+            queues.addAll(listed.getDurableQueues());
+            queues.addAll(listed.getNonDurableQueues());
+        }
+        return queues;
+    }
+
+    /** Returns whether the address is full and would drop a message. */
+    public boolean wouldDrop(SimpleString address) throws Exception {
+        return server.getPagingManager().getPageStore(CompositeAddress.extractAddressName(address))
+                        instanceof EnginePagingStore pages
+                && pages.dropsMessages();
+    }
+}

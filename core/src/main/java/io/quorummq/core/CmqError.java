@@ -120,6 +120,11 @@ public enum CmqError {
         return moduleCode;
     }
 
+    /** Returns CMQ's text, which may have the placeholder {@code %s} for a name. */
+    public String text() {
+        return text;
+    }
+
     /** Returns whether a response code means that the caller was throttled and may retry. */
     public static boolean isThrottling(int code) {
         return code == THROTTLED.code || code == INTERFACE_FREQUENCY.code;
@@ -127,7 +132,7 @@ public enum CmqError {
 
     /** Creates an exception with CMQ's unmodified text. Use this for texts that have no parameter placeholder. */
     public CmqException exception() {
-        return new CmqException(this, text);
+        return create(text, "", "", "");
     }
 
     /**
@@ -135,32 +140,36 @@ public enum CmqError {
      * one. The name and value are appended, so that CMQ's text remains a prefix of the message.
      */
     public CmqException because(String parameter, Object value) {
-        return new CmqException(this, text.formatted(parameter) + " (" + parameter + "=" + shortened(value) + ")");
+        return because(parameter, value, "");
     }
 
     /** Creates an exception like {@link #because(String, Object)} that also lists the allowed values. */
     public CmqException because(String parameter, Object value, String allowed) {
-        return new CmqException(
-                this,
-                text.formatted(parameter) + " (" + parameter + "=" + shortened(value) + ", allowed: " + allowed + ")");
+        var finding = "=" + shortened(value);
+        var explanation = parameter + finding + (allowed.isEmpty() ? "" : ErrorDetails.ALLOWED + allowed);
+        return create(text.formatted(parameter) + " (" + explanation + ")", parameter, finding, allowed);
     }
 
     /**
      * Creates an exception whose text is followed by an explanation from the broker. The explanation is not truncated.
      */
     public CmqException explained(String explanation) {
-        return new CmqException(this, text + " (" + explanation + ")");
+        return create(text + " (" + explanation + ")", "", explanation, "");
     }
 
     /** Recreates an exception from its {@linkplain CmqException#getMessage() text}, which another node has sent. */
     public CmqException withText(String reported) {
-        return new CmqException(this, reported);
+        return new CmqException(ErrorTexts.parse(code, moduleCode, reported));
     }
 
     /** Creates an exception whose text includes a name, such as that of a missing parameter. */
     public CmqException naming(String name) {
-        return new CmqException(
-                this, text.contains("%s") ? text.formatted(shortened(name)) : text + " (" + shortened(name) + ")");
+        var shown = shortened(name);
+        return text.contains("%s") ? create(text.formatted(shown), shown, "", "") : explained(shown);
+    }
+
+    private CmqException create(String whole, String parameter, String finding, String rule) {
+        return new CmqException(new ErrorDetails(this, ErrorKind.OTHER, whole, parameter, finding, rule));
     }
 
     private static String shortened(Object value) {

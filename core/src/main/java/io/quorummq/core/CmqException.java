@@ -6,21 +6,30 @@ package io.quorummq.core;
  * exception that callers should expect.
  */
 public final class CmqException extends RuntimeException {
-    private final CmqError error;
+    private final ErrorDetails details;
 
-    CmqException(CmqError error, String text) {
+    public CmqException(ErrorDetails details) {
         // Omit the stack trace: "no message" is returned thousands of times per second and does not indicate a bug.
-        super(text, null, false, false);
-        this.error = error;
+        super(details.text(), null, false, false);
+        this.details = details;
+    }
+
+    /** Returns the same error with a kind. */
+    public CmqException withKind(ErrorKind kind) {
+        return new CmqException(details.withKind(kind));
+    }
+
+    public ErrorDetails details() {
+        return details;
     }
 
     /** Returns the entry of CMQ's error table that this exception reports. */
     public CmqError error() {
-        return error;
+        return details.error();
     }
 
     /** Returns the error text in the format that CMQ sends: {@code (moduleCode)text}. */
     public String message() {
-        return "(" + error.moduleCode() + ")" + getMessage();
+        return details.message();
     }
 }

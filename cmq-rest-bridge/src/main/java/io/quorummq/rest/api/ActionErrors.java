@@ -2,14 +2,12 @@
 package io.quorummq.rest.api;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.ErrorDetails;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.message.NameRules;
-import io.quorummq.core.message.SendPolicies;
 import io.quorummq.rest.action.Reply;
-import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,24 +16,14 @@ import java.util.regex.Pattern;
  * parameter names of the REST API.
  */
 final class ActionErrors {
-    private static final String ALLOWED = ", allowed: ";
+
     private static final String UNKNOWN_OUTCOME = " The request may or may not have taken effect.";
-    private static final Pattern MODULE_CODE = Pattern.compile("^\\(\\d+\\)");
-    private static final Pattern LEADING_NAME = Pattern.compile("^[\\w.]+(?=[=\\[]|$)");
+
+    /** Matches a parameter without its subscript. */
+    private static final Pattern LEADING_NAME = Pattern.compile("^[\\w.]+(?=\\[|$)");
 
     /** Matches only names with a capital letter, which cannot be mistaken for words of the explanation. */
     private static final Pattern CAMEL_CASE_NAME = Pattern.compile("\\b[A-Za-z][a-z]+([A-Z][a-z]*)+\\b");
-
-    /** Matches a message without its module code. The groups are the name in CMQ's text and the explanation. */
-    private static final Map<CmqError, Pattern> MESSAGES = new EnumMap<>(CmqError.class);
-
-    static {
-        for (var error : CmqError.values()) {
-            var text = String.valueOf(error.exception().getMessage()).split("%s", -1);
-            var pattern = Pattern.quote(text[0]) + (text.length == 1 ? "()" : "(.*?)" + Pattern.quote(text[1]));
-            MESSAGES.put(error, Pattern.compile(pattern + "(?: \\((.*)\\))?", Pattern.DOTALL));
-        }
-    }
 
     private ActionErrors() {}
 
@@ -45,26 +33,12 @@ final class ActionErrors {
      * @param names the REST API's name for each parameter of the action
      */
     static Problem toProblem(Reply reply, Map<String, String> names) {
-        var message = MODULE_CODE.matcher(reply.message()).replaceFirst("");
-        // Some errors share both codes, so a forwarded reply identifies its error only by the text.
-        for (var candidate : MESSAGES.entrySet()) {
-            var error = candidate.getKey();
-            if (error.code() == reply.outcome().code()
-                    && error.moduleCode() == reply.outcome().moduleCode()) {
-                var parts = candidate.getValue().matcher(message);
-                if (parts.matches()) {
-                    return toProblem(error, Objects.requireNonNullElse(parts.group(2), parts.group(1)), names);
-                }
-            }
+        var details = reply.details();
+        var error = details.error();
+        if (details.kind() == ErrorKind.REJECTED_BY_PLUGIN) {
+            return ProblemType.INVALID_REQUEST.because("The message was " + details.finding());
         }
-        return toProblem(reply.outcome(), message, names);
-    }
-
-    private static Problem toProblem(CmqError error, String explanation, Map<String, String> names) {
-        if (error == CmqError.PARAMETERS_ERROR && explanation.startsWith(SendPolicies.REJECTION_PREFIX)) {
-            return ProblemType.INVALID_REQUEST.because("The message was " + explanation);
-        }
-        var type = typeOf(error, explanation);
+        var type = typeOf(error, details.kind());
         var summary = switch (type) {
             case INTERNAL_ERROR -> "The node failed to process the request";
             case OUTCOME_UNKNOWN -> "The request was interrupted";
@@ -76,23 +50,28 @@ final class ActionErrors {
                 error == CmqError.DEAD_LETTER_REJECTED ? summaryOf(error, names) : "There is no room for more messages";
             default -> summaryOf(error, names);
         };
-        var detail = explanation.isEmpty()
-                ? summary
-                : summary + " (" + renamed(explanation, names) + missingRule(error, explanation) + ")";
+        var explanation =
+                renamed(LEADING_NAME, details.parameter(), names) + details.finding() + ruleOf(details, names);
+        var detail = explanation.isEmpty() ? summary : summary + " (" + explanation + ")";
         var isUnknown = type == ProblemType.INTERNAL_ERROR || type == ProblemType.OUTCOME_UNKNOWN;
         return type.because(isUnknown ? detail + "." + UNKNOWN_OUTCOME : detail);
     }
 
-    /** The actions reject a name without a rule if it has to follow CMQ's own grammar. */
-    private static String missingRule(CmqError error, String explanation) {
-        return switch (error) {
+    private static String ruleOf(ErrorDetails details, Map<String, String> names) {
+        if (!details.rule().isEmpty()) {
+            // JSON removes a limit with null.
+            return ErrorDetails.ALLOWED
+                    + renamed(CAMEL_CASE_NAME, details.rule().replaceFirst(", or none$", ", or null"), names);
+        }
+        // The actions reject a name without a rule if it has to follow CMQ's own grammar.
+        return switch (details.error()) {
             case QUEUE_NAME_FORMAT, TOPIC_NAME_FORMAT, SUBSCRIPTION_NAME_FORMAT ->
-                explanation.contains(ALLOWED) ? "" : ALLOWED + NameRules.CMQ_RULE;
+                ErrorDetails.ALLOWED + NameRules.CMQ_RULE;
             default -> "";
         };
     }
 
-    private static ProblemType typeOf(CmqError error, String explanation) {
+    private static ProblemType typeOf(CmqError error, ErrorKind kind) {
         return switch (error) {
             case NO_PERMISSION -> ProblemType.PERMISSION_DENIED;
             case QUEUE_NOT_FOUND -> ProblemType.QUEUE_NOT_FOUND;
@@ -104,11 +83,11 @@ final class ActionErrors {
                 ProblemType.CONFLICT;
             // A leader that does not know the action runs an older release.
             case UNKNOWN_ACTION -> ProblemType.UNAVAILABLE;
-            default -> typeOfCode(error.code(), explanation);
+            default -> typeOfCode(error.code(), kind);
         };
     }
 
-    private static ProblemType typeOfCode(int code, String explanation) {
+    private static ProblemType typeOfCode(int code, ErrorKind kind) {
         return switch (code) {
             case 4000, 4510 -> ProblemType.INVALID_REQUEST;
             case 4100 -> ProblemType.UNAUTHENTICATED;
@@ -120,7 +99,7 @@ final class ActionErrors {
             case 4450, 4500 -> ProblemType.LIMIT_REACHED;
             case 4460 -> ProblemType.ALREADY_EXISTS;
             case 4490, 6050 -> ProblemType.CONFLICT;
-            case 6000 -> typeOfFailure(explanation);
+            case 6000 -> typeOfFailure(kind);
             case 6030 -> ProblemType.NO_MATCHING_SUBSCRIPTION;
             case 6040 -> ProblemType.UNAVAILABLE;
             // Receives handle "no message" themselves. For any other action it means that the request was canceled.
@@ -129,15 +108,14 @@ final class ActionErrors {
         };
     }
 
-    /** CMQ has one code for all failures of the server, so only the documented explanations tell them apart. */
-    private static ProblemType typeOfFailure(String explanation) {
-        if (explanation.endsWith("nothing was done") || explanation.startsWith(MemoryAlarm.REASON_PREFIX)) {
-            return ProblemType.UNAVAILABLE;
-        }
-        if (explanation.startsWith("free disk=")) {
-            return ProblemType.STORAGE_FULL;
-        }
-        return explanation.startsWith("the leader was lost") ? ProblemType.OUTCOME_UNKNOWN : ProblemType.INTERNAL_ERROR;
+    /** CMQ has one code for all failures of the server, so only their kinds tell them apart. */
+    private static ProblemType typeOfFailure(ErrorKind kind) {
+        return switch (kind) {
+            case UNAVAILABLE -> ProblemType.UNAVAILABLE;
+            case DISK_FULL -> ProblemType.STORAGE_FULL;
+            case LEADER_LOST -> ProblemType.OUTCOME_UNKNOWN;
+            default -> ProblemType.INTERNAL_ERROR;
+        };
     }
 
     /** Replaces the texts of CMQ that have mistakes or describe its wire format. */
@@ -177,20 +155,11 @@ final class ActionErrors {
             case REWIND_OVER_RETENTION -> "The value of rewindSeconds exceeds retentionSeconds";
             case REWIND_OFF -> "The queue cannot be rewound, because its rewindSeconds is 0";
             default -> {
-                var text = String.valueOf(error.exception().getMessage()).replace("%s ", "");
+                var text = error.text().replace("%s ", "");
                 yield renamed(
                         CAMEL_CASE_NAME, text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1), names);
             }
         };
-    }
-
-    /** Renames the parameters in "name=value, allowed: ...", but never changes the value. */
-    private static String renamed(String explanation, Map<String, String> names) {
-        var allowed = explanation.lastIndexOf(ALLOWED);
-        var end = allowed < 0 ? explanation.length() : allowed;
-        // JSON removes a limit with null.
-        var rule = explanation.substring(end).replaceFirst(", or none$", ", or null");
-        return renamed(LEADING_NAME, explanation.substring(0, end), names) + renamed(CAMEL_CASE_NAME, rule, names);
     }
 
     private static String renamed(Pattern name, String text, Map<String, String> names) {

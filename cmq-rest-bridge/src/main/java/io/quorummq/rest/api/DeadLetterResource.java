@@ -7,7 +7,7 @@ import static io.quorummq.rest.api.Field.objects;
 import static io.quorummq.rest.api.Field.text;
 import static io.quorummq.rest.api.Field.texts;
 
-import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.rest.json.JsonValues;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -113,8 +113,7 @@ public final class DeadLetterResource {
         var call = RestCall.of(context);
         return call.performAccepting(
                 "CancelMove",
-                reply -> reply.outcome() == CmqError.PARAMETERS_ERROR
-                        && reply.message().contains("(moveId="),
+                reply -> reply.details().kind() == ErrorKind.MOVE_NOT_FOUND,
                 members -> members.isEmpty()
                         ? call.respond(noSuchMove())
                         : RestCall.json(HttpStatus.OK_200, MOVE.select(members)));

@@ -41,12 +41,6 @@ public final class TenantResource {
                     integer("delayedMessages").as("delayed").required());
     static final Schema TENANT_PAGE = Schema.of(objects("tenants", TENANT).required(), Paging.NEXT_CURSOR);
 
-    /** The actions report all of these as an invalid value, so only their explanations tell them apart. */
-    private static final Map<String, ProblemType> PROBLEMS = Map.of(
-            "allowed: a tenant that 'quorummq tenant list' shows", ProblemType.TENANT_NOT_FOUND,
-            "because this tenant already exists", ProblemType.ALREADY_EXISTS,
-            "; this one has ", ProblemType.CONFLICT);
-
     @GET
     @Path("tenants")
     public CompletionStage<Response> listTenants(ContainerRequestContext context) {
@@ -109,11 +103,13 @@ public final class TenantResource {
                 return Response.status(status).build();
             }
             var problem = call.problemOf(reply);
-            return call.respond(PROBLEMS.entrySet().stream()
-                    .filter(known -> problem.detail().contains(known.getKey()))
-                    .findAny()
-                    .map(known -> known.getValue().because(problem.detail()))
-                    .orElse(problem));
+            var type = switch (reply.details().kind()) {
+                case TENANT_NOT_FOUND -> ProblemType.TENANT_NOT_FOUND;
+                case TENANT_EXISTS -> ProblemType.ALREADY_EXISTS;
+                case TENANT_IN_USE -> ProblemType.CONFLICT;
+                default -> problem.type();
+            };
+            return call.respond(type.because(problem.detail()));
         });
     }
 

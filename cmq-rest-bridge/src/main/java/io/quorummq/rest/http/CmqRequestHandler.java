@@ -76,9 +76,7 @@ final class CmqRequestHandler {
 
         private byte[] write(ApiResponse response) {
             var answer = isRouteQuery ? routes.withAllNodes(response, http, request.host()) : response;
-            return answer instanceof ApiResponse.Local own
-                    ? answers.write(own.reply(), id, clientRequestId)
-                    : ((ApiResponse.Forwarded) answer).written();
+            return answers.writeForClient(answer, id, clientRequestId);
         }
     }
 }

@@ -4,14 +4,21 @@ package io.quorummq.rest.http;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorDetails;
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.json.JsonValues;
+import io.quorummq.rest.request.ApiResponse;
 import io.quorummq.rest.request.PeerResponseCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Serializes replies as JSON, with the fields that every response has and the value types that the published SDKs
@@ -20,9 +27,12 @@ import java.util.stream.Stream;
 public final class JsonResponseCodec implements PeerResponseCodec {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int CODE_BEGINS = "{\"code\":".length();
-    private static final Pattern REFUSAL = Pattern.compile("(?:\\((\\d{4})\\) )?(\\((\\d{5})\\).*)", Pattern.DOTALL);
+    private static final Pattern REFUSAL = Pattern.compile("(?:\\((\\d{4})\\) )?\\((\\d{5})\\)(.*)", Pattern.DOTALL);
     private static final int API_ERRORS_FROM = 4400;
     private static final int API_ERRORS_TO = 4999;
+
+    /** Cannot occur in a JSON string, whose quotes are escaped. */
+    private static final String DETAILS_BEGIN = ",\"" + ErrorDetails.MEMBER + "\":{";
 
     private final boolean gatewayErrors;
 
@@ -76,6 +86,32 @@ public final class JsonResponseCodec implements PeerResponseCodec {
     }
 
     @Override
+    public byte[] writeWithDetails(Reply reply, long requestId, long clientRequestId) {
+        if (reply.outcome() == CmqError.SUCCESS) {
+            return write(reply, requestId, clientRequestId);
+        }
+        var members = new LinkedHashMap<>(reply.members());
+        members.put(ErrorDetails.MEMBER, reply.details().members());
+        return write(new Reply(reply.details(), members), requestId, clientRequestId);
+    }
+
+    /** Encodes a response for a client. A forwarded one is unchanged, except that it loses its last member if that has the details. */
+    public byte[] writeForClient(ApiResponse response, long requestId, long clientRequestId) {
+        if (response instanceof ApiResponse.Local own) {
+            return write(own.reply(), requestId, clientRequestId);
+        }
+        var written = ((ApiResponse.Forwarded) response).written();
+        var end =
+                response.code() == 0 ? -1 : new String(written, StandardCharsets.ISO_8859_1).lastIndexOf(DETAILS_BEGIN);
+        if (end < 0) {
+            return written;
+        }
+        var shortened = Arrays.copyOf(written, end + 1);
+        shortened[end] = '}';
+        return shortened;
+    }
+
+    @Override
     public Reply read(byte[] written) {
         var members = JsonValues.parseResponse(written);
         var refusal = REFUSAL.matcher(String.valueOf(members.get("message")));
@@ -87,10 +123,11 @@ public final class JsonResponseCodec implements PeerResponseCodec {
             return Reply.error(CmqError.INTERNAL_ERROR.naming("the response from the leader cannot be parsed"));
         }
         var code = refusal.group(1) == null ? code(written) : Integer.parseInt(refusal.group(1));
-        var outcome = Stream.of(CmqError.values())
-                .filter(error -> error.code() == code && error.moduleCode() == Integer.parseInt(refusal.group(3)))
-                .findFirst()
-                .orElse(CmqError.INTERNAL_ERROR);
-        return new Reply(outcome, refusal.group(2), members);
+        var text = refusal.group(3);
+        var sent = members.remove(ErrorDetails.MEMBER) instanceof Map<?, ?> details
+                ? ErrorDetails.of(text, details)
+                : Optional.<ErrorDetails>empty();
+        return new Reply(
+                sent.orElseGet(() -> ErrorTexts.parse(code, Integer.parseInt(refusal.group(2)), text)), members);
     }
 }

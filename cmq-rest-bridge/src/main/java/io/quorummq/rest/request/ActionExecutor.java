@@ -4,6 +4,7 @@ package io.quorummq.rest.request;
 import io.quorummq.core.Audit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.queue.CmqQueueService;
@@ -66,9 +67,16 @@ final class ActionExecutor {
                 : new Execution(request, broker.get(), waits).begin();
     }
 
+    /** Returns whether a broker is active on this node and its cluster has reached the feature level. */
+    boolean allows(int level) {
+        return leader.broker().filter(broker -> broker.level().allows(level)).isPresent();
+    }
+
     /** Returns the error for a request that was submitted to a broker that never reported the outcome. */
     static CmqException unknownOutcome() {
-        return CmqError.INTERNAL_ERROR.naming("the leader was lost, it is unknown whether this was done");
+        return CmqError.INTERNAL_ERROR
+                .naming("the leader was lost, it is unknown whether this was done")
+                .withKind(ErrorKind.LEADER_LOST);
     }
 
     private static NotForwardedException noActiveBroker() {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.request;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.queue.NotForwardedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -45,8 +46,11 @@ final class ForwardedRequestHandler {
             return CompletableFuture.failedFuture(stopping());
         }
         var caller = new RemoteCaller();
+        var sendsDetails = executor.allows(FeatureLevel.ERROR_KINDS);
         CompletionStage<byte[]> performed = executor.execute(request, (work, atMost) -> longPolls.add(work, caller))
-                .thenApply(reply -> answers.write(reply, request.id(), request.clientRequestId()));
+                .thenApply(reply -> sendsDetails
+                        ? answers.writeWithDetails(reply, request.id(), request.clientRequestId())
+                        : answers.write(reply, request.id(), request.clientRequestId()));
         performed.whenComplete((answer, failure) -> {
             inFlight.requestFinished();
             caller.end(answer, ActionExecutor.unwrapped(failure));

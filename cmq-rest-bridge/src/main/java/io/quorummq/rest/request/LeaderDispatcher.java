@@ -3,6 +3,7 @@ package io.quorummq.rest.request;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.queue.NotForwardedException;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Action;
@@ -243,10 +244,12 @@ final class LeaderDispatcher {
         private CmqException noLeader() {
             var mayBeTooOld = timesNotTaken > 0
                     && RequestVersion.of(request.action(), request.parameters()) == RequestVersion.LATEST;
-            return CmqError.INTERNAL_ERROR.naming(
-                    mayBeTooOld
-                            ? "there is no leader, or its version is too old for this request, nothing was done"
-                            : "there is no leader at the moment, nothing was done");
+            return CmqError.INTERNAL_ERROR
+                    .naming(
+                            mayBeTooOld
+                                    ? "there is no leader, or its version is too old for this request, nothing was done"
+                                    : "there is no leader at the moment, nothing was done")
+                    .withKind(ErrorKind.UNAVAILABLE);
         }
 
         private void reject(CmqException refusal) {

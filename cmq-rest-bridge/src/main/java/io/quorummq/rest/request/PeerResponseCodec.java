@@ -4,12 +4,15 @@ package io.quorummq.rest.request;
 import io.quorummq.rest.action.Reply;
 
 /**
- * Encodes and decodes the leader's responses to requests that other nodes forward. The format is the same in every
- * release.
+ * Encodes and decodes the leader's responses to requests that other nodes forward. Every release can read the
+ * format.
  */
 public interface PeerResponseCodec {
     /** Encodes a complete response. */
     byte[] write(Reply reply, long requestId, long clientRequestId);
+
+    /** Works like {@link #write}, and adds the details of an error, which only nodes read. */
+    byte[] writeWithDetails(Reply reply, long requestId, long clientRequestId);
 
     /** Returns the result code of an encoded response. */
     int code(byte[] written);

@@ -3,6 +3,7 @@ package io.quorummq.rest.request;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Page;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.remote.OtherShards;
@@ -74,7 +75,7 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
     Reply withKnownShards(Reply reply) {
         var members = new LinkedHashMap<>(reply.members());
         members.put(KNOWN_SHARDS, List.copyOf(known));
-        return new Reply(reply.outcome(), reply.message(), members);
+        return new Reply(reply.details(), members);
     }
 
     /** Returns the reply to a relayed request whose queue or move has left this shard since it was located here. */
@@ -95,7 +96,7 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
                     .thenCompose(reply -> reply.members().containsKey(GONE)
                             ? relayTo(wanted)
                             : CompletableFuture.completedStage(
-                                    Optional.of(new Reply(reply.outcome(), reply.message(), learnShards(reply)))));
+                                    Optional.of(new Reply(reply.details(), learnShards(reply)))));
         });
     }
 
@@ -163,7 +164,7 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
         }
         var members = new LinkedHashMap<>(reply.members());
         members.put(ReplyMerger.UNAVAILABLE_SHARDS, List.copyOf(unavailable));
-        return new Reply(reply.outcome(), reply.message(), members);
+        return new Reply(reply.details(), members);
     }
 
     @Override
@@ -244,10 +245,11 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
             if (reply.outcome() == CmqError.INTERNAL_ERROR
                     || CmqError.isThrottling(reply.outcome().code())) {
                 var which = shard.isPresent() ? "shard " + shard.getAsInt() : "another shard";
-                throw CmqError.INTERNAL_ERROR.explained(which + " of the tenant is unavailable, nothing was done");
+                throw CmqError.INTERNAL_ERROR
+                        .explained(which + " of the tenant is unavailable, nothing was done")
+                        .withKind(ErrorKind.UNAVAILABLE);
             }
-            throw reply.outcome()
-                    .withText(reply.message().substring(reply.message().indexOf(')') + 1));
+            throw new CmqException(reply.details());
         });
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.rest.action.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,8 +50,10 @@ final class ActionErrorsTest {
 
     @Test
     void sendsRejectedForLackOfDiskOrMemoryHaveAKnownOutcome() {
-        var disk = problem(CmqError.SEND_FAILED.because("free disk", "1 bytes", "more than 1 GB"));
-        var memory = problem(CmqError.SEND_FAILED.explained(MemoryAlarm.REASON_PREFIX + "the heap is full (90%)"));
+        var disk = problem(CmqError.SEND_FAILED
+                .because("free disk", "1 bytes", "more than 1 GB")
+                .withKind(ErrorKind.DISK_FULL));
+        var memory = problem(CmqError.SEND_FAILED.explained("the heap is full").withKind(ErrorKind.UNAVAILABLE));
 
         assertThat(disk.type()).isEqualTo(ProblemType.STORAGE_FULL);
         assertThat(memory.type()).isEqualTo(ProblemType.UNAVAILABLE);
@@ -91,12 +93,17 @@ final class ActionErrorsTest {
     }
 
     @Test
-    void forwardedErrorIsRecognizedByItsTextIfItsCodesAreAmbiguous() {
-        var message = CmqError.LACKS_ROUTING_KEY.exception().message();
+    void textDoesNotDecideTheStatus() {
+        var error = CmqError.INTERNAL_ERROR.explained("the queue named nothing was done");
 
-        var problem = ActionErrors.toProblem(new Reply(CmqError.REWIND_OVER_RETENTION, message, Map.of()), Map.of());
+        assertThat(problem(error).type()).isEqualTo(ProblemType.INTERNAL_ERROR);
+    }
 
-        assertThat(problem.detail()).endsWith("routingKey is required");
+    @Test
+    void valueThatResemblesARuleIsNotTranslated() {
+        assertThat(problem(CmqError.WRONG_TYPE.because("queueName", "a, allowed: queueName"))
+                        .detail())
+                .endsWith("(queue=a, allowed: queueName)");
     }
 
     @ParameterizedTest

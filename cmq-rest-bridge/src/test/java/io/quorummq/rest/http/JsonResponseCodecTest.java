@@ -5,15 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.PropertyValue;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.rest.action.MetadataMembers;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.request.ApiResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pins the exact bytes of responses, because clients and nodes of other releases parse them. */
 final class JsonResponseCodecTest {
@@ -70,6 +74,32 @@ final class JsonResponseCodecTest {
         assertThat(written(answers, forwarded))
                 .isEqualTo(ofLeader)
                 .contains(":-9223372036854775808,", ":0.1,", ":0.30000000000000004,", ":-0.0,", ":\"NaN\",");
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = CmqError.class, mode = EnumSource.Mode.EXCLUDE, names = "SUCCESS")
+    void detailsReachAnotherNodeButNoClient(CmqError error) {
+        var codec = new JsonResponseCodec(true);
+        var rejection =
+                error.because("name", "ü,\"errorDetails\":{", "a, allowed: b").withKind(ErrorKind.DISK_FULL);
+        var reply = new Reply(rejection.details(), Map.of("errorList", List.of("x")));
+        var plain = codec.write(reply, 1, -1);
+
+        var detailed = codec.writeWithDetails(reply, 1, -1);
+
+        assertThat(codec.read(detailed)).isEqualTo(reply);
+        for (var sent : List.of(plain, detailed)) {
+            assertThat(codec.writeForClient(new ApiResponse.Forwarded(codec.code(sent), sent), 1, -1))
+                    .isEqualTo(plain);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = CmqError.class, mode = EnumSource.Mode.EXCLUDE, names = "SUCCESS")
+    void detailsOfAnOlderNodeAreRecoveredFromItsText(CmqError error) {
+        var reply = Reply.error(error.because("name", "(x)", "1 to 9"));
+
+        assertThat(answers.read(answers.write(reply, 1, 0))).isEqualTo(reply);
     }
 
     private static String written(JsonResponseCodec answers, Reply reply) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.limit;
 
+import io.quorummq.core.ErrorTexts;
+
 /**
  * A limit on the number or memory of a resource that cannot be paged to disk, such as connections, sessions, queues or
  * transactions, or on the size of a text that a client chooses.
@@ -25,7 +27,7 @@ public enum ResourceLimit {
     XPATH_COST("xpath-cost-max", "points of cost in an XPATH selector");
 
     /** The text that every error about a limit begins with. */
-    public static final String ERROR_PREFIX = "Resource limit exceeded";
+    public static final String ERROR_PREFIX = ErrorTexts.RESOURCE_LIMIT;
 
     private final String key;
     private final String resource;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.memory;
 
+import io.quorummq.core.ErrorTexts;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -11,8 +12,6 @@ import org.slf4j.LoggerFactory;
  * and then rejected. A node has one alarm. One thread reports measurements to it, and any thread may read its state.
  */
 public final class MemoryAlarm {
-    /** The prefix of every {@link #reason()}. */
-    public static final String REASON_PREFIX = "the memory alarm is raised: ";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemoryAlarm.class);
 
@@ -107,7 +106,7 @@ public final class MemoryAlarm {
 
     /** Returns the reason for rejecting a request, for use in the error that the client receives. */
     public String reason() {
-        return REASON_PREFIX + details();
+        return ErrorTexts.MEMORY_ALARM + details();
     }
 
     /** Returns a warning for operators, or an empty result unless the alarm is raised. */

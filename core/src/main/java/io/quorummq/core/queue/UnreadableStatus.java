@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.LineSanitizer;
 import java.util.List;
 
@@ -12,7 +13,7 @@ import java.util.List;
  */
 public record UnreadableStatus(UnreadableKind kind, String name, int count, List<String> firstIds, String reason) {
     /** The start of every warning about unreadable items. Such a warning has names that not every user may see. */
-    public static final String WARNING_PREFIX = "unreadable data on shard ";
+    public static final String WARNING_PREFIX = ErrorTexts.UNREADABLE_DATA;
 
     private static final int NAME_CHARACTERS_MAX = 300;
 

@@ -14,7 +14,7 @@ import io.quorummq.control.protocol.ConfigRevision;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.control.protocol.CredentialListing;
 import io.quorummq.control.protocol.JsonCodec;
-import io.quorummq.control.shard.Shard;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
@@ -123,9 +123,9 @@ record RestAdministration(
     }
 
     private static RuntimeException translate(Throwable failure, boolean isReadOnly) {
-        if (failure instanceof PeerRejectedException) {
+        if (failure instanceof PeerRejectedException rejection) {
             var reason = String.valueOf(failure.getMessage());
-            if (reason.contains(Shard.NO_LEADER)) {
+            if (rejection.kind() == ErrorKind.UNAVAILABLE) {
                 return Failure.unavailable(reason);
             }
             return isReadOnly ? Failure.invalid(reason) : Failure.rejected(reason);

@@ -89,6 +89,7 @@ final class ShardReplica implements ManagedReplica {
                 node.peers().withCallStreams(() -> shared.metadata().level().allows(FeatureLevel.CALL_STREAMS)),
                 node.scheduler());
 
+        shard.services().useLevel(shared.metadata().level());
         liveness = new PeerLivenessLog(number, shard::lags);
     }
 

@@ -31,7 +31,9 @@ record ConfigChange(LiveSettings settings, BrokerDocument document, boolean isOu
         // Destructive changes get their own question. Without a terminal, the warning is all.
         if (report.faults().isEmpty()
                 && report.risks().isEmpty()
-                && report.warnings().stream().anyMatch(warning -> warning.startsWith(SettingsWarnings.EMPTIED))
+                && !report.warnings().isEmpty()
+                && !SettingsWarnings.emptiedSections(BrokerDocument.parse(settings.currentXml()), document)
+                        .isEmpty()
                 && !consent.confirm("Remove these settings?").orElse(true)) {
             throw new IllegalStateException("nothing was changed, because the removal was not confirmed");
         }

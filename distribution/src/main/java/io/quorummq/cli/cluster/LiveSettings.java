@@ -36,6 +36,11 @@ interface LiveSettings extends AutoCloseable {
     /** Returns a revision with its passwords, which for null is the one in effect. */
     ConfigRevision revision(@Nullable Long number);
 
+    /** Returns the settings in effect, whose passwords may be masked. */
+    default String currentXml() {
+        return revision(null).xml();
+    }
+
     @Override
     default void close() {}
 
@@ -100,6 +105,11 @@ interface LiveSettings extends AutoCloseable {
             var header = parse(response, ConfigRevision.Header.class);
             return new ConfigRevision(
                     header.number(), header.time(), header.author(), header.summary(), response.text("xml"));
+        }
+
+        @Override
+        public String currentXml() {
+            return rest.get("config").text("xml");
         }
 
         private static <T> T parse(ResponseRow response, Class<T> type) {

@@ -11,6 +11,7 @@ import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.SplitStatus;
 import io.quorummq.control.protocol.SplitStep;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
@@ -31,7 +32,7 @@ record SplitRunner(ClusterClient client, Poller poller, CommandLine command, Spl
         try {
             started = start();
         } catch (ClusterException e) {
-            if (!needsSpreading(e)) {
+            if (e.kind() != ErrorKind.TENANT_NOT_SPREAD) {
                 throw e;
             }
             if (!maySpread) {
@@ -46,13 +47,6 @@ record SplitRunner(ClusterClient client, Poller poller, CommandLine command, Spl
         var started = client.call(Call.of(AdminCommands.SHARD_SPLIT, request));
         command.getOut().println((request.isDryRun() ? "Would move " : "Moving ") + SplitFollower.plan(started));
         return started;
-    }
-
-    /** A rejection has only a text, which in every version recommends this setting. */
-    private boolean needsSpreading(ClusterException failure) {
-        return failure.isRejection()
-                && request.range() != null
-                && String.valueOf(failure.getMessage()).contains("tenant set " + request.tenant() + " spread=1");
     }
 
     private void requireConsent(ConfirmationPrompt prompt, ClusterException rejection) {

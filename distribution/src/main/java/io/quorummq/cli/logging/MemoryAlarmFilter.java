@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.logging;
 
-import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.ErrorTexts;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.config.Configuration;
 import org.apache.logging.log4j.core.filter.AbstractFilter;
@@ -15,8 +15,6 @@ final class MemoryAlarmFilter extends AbstractFilter {
     @Override
     public Result filter(LogEvent event) {
         var thrown = event.getThrown();
-        return thrown != null && String.valueOf(thrown.getMessage()).contains(MemoryAlarm.REASON_PREFIX)
-                ? Result.DENY
-                : Result.NEUTRAL;
+        return thrown != null && ErrorTexts.isMemoryAlarm(thrown) ? Result.DENY : Result.NEUTRAL;
     }
 }

@@ -319,7 +319,7 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
         private Exception failure(Status status, Metadata trailers) {
             var what = "service " + service + " of node " + node;
             if (PeerProtocol.isRefusal(trailers)) {
-                return new PeerRejectedException(PeerProtocol.reason(trailers));
+                return PeerProtocol.rejection(trailers);
             }
             if (!sent.maybe) {
                 if (status.getCode() == Status.Code.UNAVAILABLE) {

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
+import io.quorummq.core.ErrorKind;
+import io.quorummq.core.ErrorTexts;
+import io.quorummq.core.FeatureLevel;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,6 +49,9 @@ final class PeerProtocol {
     private static final Metadata.Key<byte[]> REFUSAL =
             Metadata.Key.of("quorummq-refusal-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
+    private static final Metadata.Key<String> KIND =
+            Metadata.Key.of("quorummq-error-kind", Metadata.ASCII_STRING_MARSHALLER);
+
     /** The receiving side rejects headers larger than 8 KB. */
     private static final int REASON_CHARACTERS_MAX = 1_000;
 
@@ -55,9 +61,12 @@ final class PeerProtocol {
         return reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX);
     }
 
-    static Metadata refusal(String reason) {
+    static Metadata refusal(ErrorKind kind, String reason, FeatureLevel level) {
         var trailers = new Metadata();
         trailers.put(REFUSAL, shortened(reason).getBytes(StandardCharsets.UTF_8));
+        if (level.allows(FeatureLevel.ERROR_KINDS)) {
+            trailers.put(KIND, kind.name());
+        }
         return trailers;
     }
 
@@ -65,9 +74,12 @@ final class PeerProtocol {
         return trailers.containsKey(REFUSAL);
     }
 
-    static String reason(Metadata trailers) {
-        var reason = trailers.get(REFUSAL);
-        return reason == null ? "" : new String(reason, StandardCharsets.UTF_8);
+    static PeerRejectedException rejection(Metadata trailers) {
+        var bytes = trailers.get(REFUSAL);
+        var reason = bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
+        var kind = trailers.get(KIND);
+        return new PeerRejectedException(
+                kind == null ? ErrorTexts.kindOfRejection(reason) : ErrorKind.named(kind), reason);
     }
 
     /**

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
+import io.quorummq.core.ErrorKind;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.util.Map;
@@ -33,6 +35,7 @@ public final class PeerServiceRegistry {
     private final Executor briefCalls;
     private final Map<String, PeerService> services = new ConcurrentHashMap<>();
     private final AtomicInteger calls = new AtomicInteger();
+    private volatile FeatureLevel level = needed -> false;
 
     /**
      * Creates an empty registry.
@@ -48,6 +51,11 @@ public final class PeerServiceRegistry {
         this.cluster = cluster;
         this.executor = executor;
         this.briefCalls = briefCalls;
+    }
+
+    /** Sets the cluster's feature level, without which rejections are sent as in the first release. */
+    public void useLevel(FeatureLevel ofCluster) {
+        level = ofCluster;
     }
 
     /** Registers a service, which can be called from now on. */
@@ -132,7 +140,8 @@ public final class PeerServiceRegistry {
         }
         var service = name == null ? null : services.get(name);
         if (service == null) {
-            return CompletableFuture.failedFuture(new PeerRejectedException("this node has no service '" + name + "'"));
+            return CompletableFuture.failedFuture(
+                    new PeerRejectedException(ErrorKind.UNKNOWN_SERVICE, "this node has no service '" + name + "'"));
         }
         try {
             return service.call(request);
@@ -174,7 +183,7 @@ public final class PeerServiceRegistry {
                         new Metadata());
                 return;
             }
-            submit(executor, () -> start(bytes), this::refuse);
+            submit(executor, () -> start(bytes), reason -> refuse(ErrorKind.OTHER, reason));
         }
 
         private void start(byte[] bytes) {
@@ -222,7 +231,7 @@ public final class PeerServiceRegistry {
         private void fail(@Nullable Throwable failure) {
             var cause = failure == null ? null : FutureFailure.cause(failure);
             if (cause instanceof PeerRejectedException refusal) {
-                refuse(String.valueOf(refusal.getMessage()));
+                refuse(refusal.kind(), String.valueOf(refusal.getMessage()));
                 return;
             }
             LOG.warn(
@@ -232,8 +241,9 @@ public final class PeerServiceRegistry {
             call.close(Status.INTERNAL.withDescription(PeerProtocol.shortened(String.valueOf(cause))), new Metadata());
         }
 
-        private void refuse(String reason) {
-            call.close(Status.FAILED_PRECONDITION.withDescription("refused"), PeerProtocol.refusal(reason));
+        private void refuse(ErrorKind kind, String reason) {
+            call.close(
+                    Status.FAILED_PRECONDITION.withDescription("refused"), PeerProtocol.refusal(kind, reason, level));
         }
 
         @Override

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.ErrorKind;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +89,31 @@ final class GrpcPeerClientTest {
                         calls(null).call(node, "large", new byte[1], LIMIT).get())
                 .hasCauseInstanceOf(IOException.class)
                 .hasMessageContaining("the maximum is " + PeerProtocol.MESSAGE_BYTES_MAX);
+    }
+
+    @Test
+    void kindOfRejectionIsSentFromItsFeatureLevelAndOtherwiseReadFromTheText() throws Exception {
+        var rejection = new PeerRejectedException(ErrorKind.TENANT_NOT_SPREAD, "shard 1 currently has no leader");
+        var registry = new PeerServiceRegistry(cluster, executor)
+                .add(new NamedPeerService("no", request -> CompletableFuture.failedFuture(rejection)));
+        opened(new PeerPort(registry, null).listen(node));
+
+        registry.useLevel(needed -> needed < FeatureLevel.ERROR_KINDS);
+        assertRejected("no", ErrorKind.UNAVAILABLE);
+        assertRejected("missing", ErrorKind.UNKNOWN_SERVICE);
+
+        registry.useLevel(FeatureLevel.LATEST);
+        assertRejected("no", ErrorKind.TENANT_NOT_SPREAD);
+        assertRejected("missing", ErrorKind.UNKNOWN_SERVICE);
+    }
+
+    private void assertRejected(String service, ErrorKind kind) {
+        assertThatThrownBy(() ->
+                        calls(null).call(node, service, new byte[0], LIMIT).get())
+                .cause()
+                .isInstanceOfSatisfying(
+                        PeerRejectedException.class,
+                        rejection -> assertThat(rejection.kind()).isEqualTo(kind));
     }
 
     @Test

@@ -46,7 +46,7 @@ record HandleBatch(List<String> texts) {
         var all = new LinkedHashMap<String, Object>(isTotal ? Map.of() : members);
         all.put("errorList", errors);
         var outcome = isTotal ? total : partial;
-        return new Reply(outcome, outcome.exception().message(), all);
+        return new Reply(outcome.exception().details(), all);
     }
 
     private static Map<String, Object> error(String handle) {

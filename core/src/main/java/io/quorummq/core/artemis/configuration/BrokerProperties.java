@@ -122,7 +122,7 @@ public final class BrokerProperties {
         }
         return reportableSetting(entry)
                 .filter(UnsupportedSetting::isRefused)
-                .map(answer -> answer.way().replace("the element", "the line"));
+                .map(answer -> answer.advice().formatted("line"));
     }
 
     /**

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
  * @param isRefused whether a file that contains one of the elements is rejected; otherwise the element is ignored
  *     with a warning
  * @param harmless matches the values that agree with QuorumMQ's behavior and so are not reported
- * @param way explains what QuorumMQ does instead
+ * @param advice explains what QuorumMQ does instead; {@code %s} stands for the part of the file that has the setting
  */
-public record UnsupportedSetting(List<String> elements, boolean isRefused, Pattern harmless, String way) {
+public record UnsupportedSetting(List<String> elements, boolean isRefused, Pattern harmless, String advice) {
     private static final String NEVER = "(?!)";
     private static final String DATA = "(\\./)?data/.*";
 
@@ -23,13 +23,13 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
     public static final List<UnsupportedSetting> ALL = List.of(
             rejected(
                     NEVER,
-                    "each node stores all messages in data/ in its instance directory; remove the" + " element",
+                    "each node stores all messages in data/ in its instance directory; remove the %s",
                     "store/database-store"),
             rejected(
                     NEVER,
-                    "journal retention is not supported; remove the element and see 'quorummq backup'",
+                    "journal retention is not supported; remove the %s and see 'quorummq backup'",
                     "journal-retention-directory"),
-            rejected("true", "every client must authenticate; remove the element", "security-enabled"),
+            rejected("true", "every client must authenticate; remove the %s", "security-enabled"),
             ignored(NEVER, "replication and failover are built in; see 'quorummq create --nodes'", "ha-policy"),
             ignored(
                     NEVER,
@@ -105,6 +105,11 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
                     "authentication-cache-size",
                     "authorization-cache-size",
                     "security-invalidation-interval"));
+
+    /** Returns the advice for {@code broker.xml}. */
+    public String way() {
+        return advice.formatted("element");
+    }
 
     private static UnsupportedSetting rejected(String harmless, String way, String... elements) {
         return new UnsupportedSetting(Arrays.asList(elements), true, Pattern.compile(harmless), way);

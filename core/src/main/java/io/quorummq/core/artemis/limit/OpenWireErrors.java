@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.artemis.message.OpenWire;
-import io.quorummq.core.limit.ResourceLimit;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
@@ -25,7 +25,7 @@ public final class OpenWireErrors {
         var response = command.getClass();
         if (response.getMethod("getException").invoke(command) instanceof Throwable error
                 && !(error instanceof ActiveMQXAException)
-                && String.valueOf(error.getMessage()).startsWith(ResourceLimit.ERROR_PREFIX)) {
+                && ErrorTexts.isResourceLimit(error)) {
             var translated = Class.forName("javax.jms.ResourceAllocationException")
                     .getConstructor(String.class)
                     .newInstance(error.getMessage());

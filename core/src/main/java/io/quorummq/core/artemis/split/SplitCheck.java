@@ -201,6 +201,11 @@ public final class SplitCheck implements EnginePart {
                         branches.involving(tenant).map(xid -> describeBranch(xid, "names on both sides of the split")));
     }
 
+    /** Returns whether the first obstacle to moving a range is that the tenant is not spread. */
+    public boolean needsSpreading(TenantName tenant) {
+        return tenantObstacle(tenant).isEmpty() && !tenants.isSpread(tenant);
+    }
+
     private Optional<String> rangeObstacle(TenantName tenant, NameRange range) {
         if (!tenants.isSpread(tenant)) {
             return Optional.of("tenant " + tenant + " does not allow splits of its names; run 'quorummq tenant set "

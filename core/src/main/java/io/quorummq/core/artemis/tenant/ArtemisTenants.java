@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.ConsumerLogins;
@@ -148,7 +149,7 @@ public record ArtemisTenants(
 
     private void requireAllowed(TenantName name) {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
-        require(!exists(name), name, "a different name, because this tenant already exists");
+        require(!exists(name), name, ErrorKind.TENANT_EXISTS, "a different name, because this tenant already exists");
         require(!RESERVED.contains(name.value()), name, "any name except " + RESERVED);
         require(engine.usages().size() <= TENANTS_MAX, name, "at most " + TENANTS_MAX + " tenants");
         require(
@@ -240,7 +241,10 @@ public record ArtemisTenants(
         credentials
                 .anyOf(name)
                 .ifPresent(credential -> require(
-                        false, name, "a tenant without credentials; this one has credential " + credential.secretId()));
+                        false,
+                        name,
+                        ErrorKind.TENANT_IN_USE,
+                        "a tenant without credentials; this one has credential " + credential.secretId()));
         requireEmpty(name);
     }
 
@@ -254,6 +258,7 @@ public record ArtemisTenants(
         require(
                 left.queues() + topics + left.messages() == 0,
                 name,
+                ErrorKind.TENANT_IN_USE,
                 "an empty tenant; this one has " + left.queues() + " queues, " + topics + " topics and "
                         + left.messages() + " messages"
                         + (engine.owners().hasRanges(name)
@@ -289,8 +294,12 @@ public record ArtemisTenants(
     }
 
     private static void require(boolean holds, TenantName name, String allowed) {
+        require(holds, name, ErrorKind.OTHER, allowed);
+    }
+
+    private static void require(boolean holds, TenantName name, ErrorKind kind, String allowed) {
         if (!holds) {
-            throw CmqError.PARAMETERS_ERROR.because("tenant", name, allowed);
+            throw CmqError.PARAMETERS_ERROR.because("tenant", name, allowed).withKind(kind);
         }
     }
 }

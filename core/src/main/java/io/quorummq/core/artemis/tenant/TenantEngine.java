@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.UnreadableItems;
@@ -128,7 +129,9 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public TenantUsage of(TenantName name) {
         var usage = usages.get(name);
         if (usage == null) {
-            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "a tenant that 'quorummq tenant list' shows");
+            throw CmqError.PARAMETERS_ERROR
+                    .because("tenant", name, "a tenant that 'quorummq tenant list' shows")
+                    .withKind(ErrorKind.TENANT_NOT_FOUND);
         }
         return usage;
     }

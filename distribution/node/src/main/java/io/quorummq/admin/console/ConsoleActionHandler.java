@@ -3,7 +3,6 @@ package io.quorummq.admin.console;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.rest.http.JsonResponseCodec;
-import io.quorummq.rest.request.ApiResponse;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.ClientConnection;
 import io.quorummq.rest.request.RequestRouter;
@@ -94,9 +93,7 @@ public final class ConsoleActionHandler {
                         new UnmonitoredConnection(),
                         () -> new AuthenticatedRequest(
                                 id, 0, action, parameters, exchange.site().host()))
-                .thenApply(answer -> answer instanceof ApiResponse.Local own
-                        ? answers.write(own.reply(), id, 0)
-                        : ((ApiResponse.Forwarded) answer).written());
+                .thenApply(answer -> answers.writeForClient(answer, id, 0));
     }
 
     private static final class UnmonitoredConnection implements ClientConnection {

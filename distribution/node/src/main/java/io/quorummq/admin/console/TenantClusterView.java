@@ -4,7 +4,7 @@ package io.quorummq.admin.console;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
-import io.quorummq.core.queue.UnreadableStatus;
+import io.quorummq.core.ErrorTexts;
 import java.util.List;
 
 /**
@@ -40,7 +40,7 @@ final class TenantClusterView {
     /** Returns the status without the warnings that name the queues and messages of any tenant. */
     static ClusterStatus withoutNames(ClusterStatus status) {
         var warnings = status.warnings().stream()
-                .filter(warning -> !warning.startsWith(UnreadableStatus.WARNING_PREFIX))
+                .filter(warning -> !ErrorTexts.isAboutUnreadableData(warning))
                 .toList();
         return new ClusterStatus(status.cluster(), status.shards(), warnings, status.level(), status.standby());
     }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.leadership;
 
-import io.quorummq.control.metadata.LastLeaderRecord;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -51,10 +51,9 @@ final class LeadershipTransfer {
         return queryStatus(successor)
                 .thenApply(shard -> state(shard, successor))
                 // A node that does not respond now will not be elected either.
-                .exceptionally(failure -> LastLeaderRecord.isTooOld(failure)
-                        ? ReplicaStatus.CANNOT_SERVE + ": " + failure.getMessage()
-                        : "")
-                .thenCompose(state -> state.contains(ReplicaStatus.CANNOT_SERVE)
+                .exceptionally(failure ->
+                        ErrorTexts.isTooOld(failure) ? ReplicaStatus.CANNOT_SERVE + ": " + failure.getMessage() : "")
+                .thenCompose(state -> ErrorTexts.cannotServe(state)
                         ? CompletableFuture.failedFuture(new PeerRejectedException(successor.label() + " " + state))
                         : handOver.apply(successor))
                 .thenCompose(elected -> awaitServing(successor, QUESTIONS_MAX, false));
@@ -79,7 +78,7 @@ final class LeadershipTransfer {
                                         ? "unknown"
                                         : answer.get().leader()));
                     }
-                    if (leads.isPresent() && !state(leads.get(), successor).contains(ReplicaStatus.OPENING)) {
+                    if (leads.isPresent() && !ErrorTexts.isOpening(state(leads.get(), successor))) {
                         return seemedServing ? result("") : awaitServing(successor, questions, true);
                     }
                     return questions == 1

@@ -2,6 +2,7 @@
 package io.quorummq.control.metadata;
 
 import io.quorummq.control.protocol.ClusterFeatureLevels;
+import io.quorummq.core.ErrorTexts;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -21,7 +22,7 @@ public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, 
      * Stored in a property that the first release parses as a number. A node of that release then fails to become the
      * leader and reports this text as the reason.
      */
-    static final String TOO_OLD = "this node's version is too old for its cluster";
+    private static final String TOO_OLD = ErrorTexts.TOO_OLD;
 
     private static final String LEADER = "leader";
     private static final String HASH = "hash";
@@ -51,14 +52,6 @@ public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, 
                 new BrokerConfigFingerprint(properties.getProperty(HASH, ""), Long.parseLong(journalFileBytes)),
                 Integer.parseInt(properties.getProperty(LEVEL, Integer.toString(ClusterFeatureLevels.FIRST_LEVEL))),
                 Integer.parseInt(properties.getProperty(FOUNDING_LEVEL, "0")));
-    }
-
-    /**
-     * Returns whether this is the error with which a node of the first release fails every request after it has read a
-     * record of a higher feature level.
-     */
-    public static boolean isTooOld(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains(TOO_OLD);
     }
 
     /** Returns the stored form of this record. */

@@ -135,9 +135,7 @@ public final class PlacementCoordinator implements FounderProvider, NodeService 
 
     /** Surveys the cluster now. The future fails with a {@link PeerRejectedException} unless this node is the leader. */
     CompletableFuture<Assessment> assess() {
-        return currentTerm()
-                .map(this::assess)
-                .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException(metadata.noLeaderMessage())));
+        return currentTerm().map(this::assess).orElseGet(() -> CompletableFuture.failedFuture(metadata.noLeader()));
     }
 
     /** Returns the planner's input at this moment. The future fails unless this node is the leader of shard 0. */

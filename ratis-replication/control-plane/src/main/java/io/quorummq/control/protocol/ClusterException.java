@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import io.quorummq.core.ErrorKind;
+import io.quorummq.replication.peer.PeerRejectedException;
+
 /**
  * Thrown when a cluster request failed or its outcome is unknown. The message is a single line intended for the
  * operator.
@@ -18,5 +21,9 @@ public final class ClusterException extends RuntimeException {
     /** Returns whether a node rejected the request, in which case it certainly had no effect. */
     public boolean isRejection() {
         return isRefusal;
+    }
+
+    public ErrorKind kind() {
+        return getCause() instanceof PeerRejectedException rejection ? rejection.kind() : ErrorKind.OTHER;
     }
 }

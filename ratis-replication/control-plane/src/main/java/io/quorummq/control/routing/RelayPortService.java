@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.Shard;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.artemis.gateway.Route;
@@ -27,9 +28,6 @@ public final class RelayPortService implements PeerService, NodeService, RelayCh
     private static final String NAME = "relay-port";
     private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
-
-    /** How every release rejects a call to a service that it does not have. */
-    private static final String UNKNOWN_SERVICE = "has no service";
 
     private final Gateway gateway;
     private final RelaySettings settings;
@@ -110,7 +108,7 @@ public final class RelayPortService implements PeerService, NodeService, RelayCh
 
     private static RelayCheck failed(Member leader, Throwable failure) {
         var reason = String.valueOf(failure.getMessage());
-        return failure instanceof PeerRejectedException && reason.contains(UNKNOWN_SERVICE)
+        return failure instanceof PeerRejectedException rejection && rejection.kind() == ErrorKind.UNKNOWN_SERVICE
                 ? new RelayCheck.Unsupported()
                 : new RelayCheck.NoResponse("the leader " + leader.label() + " did not name its relay port: " + reason);
     }

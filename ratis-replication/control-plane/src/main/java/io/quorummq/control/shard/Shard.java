@@ -7,6 +7,7 @@ import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.thread.OffsetClock;
@@ -46,9 +47,6 @@ public final class Shard implements AutoCloseable {
     /** Ends the messages about a missing majority. */
     public static final String RECOVERY_HINT =
             "If most nodes are lost for good, see docs/operations/disaster-recovery.md";
-
-    /** The words by which the rejection of a command shows that it may succeed after an election. */
-    public static final String NO_LEADER = "currently has no leader";
 
     private final ReplicaSpec spec;
     private final ShardId id;
@@ -328,9 +326,11 @@ public final class Shard implements AutoCloseable {
     }
 
     /** Returns the error for a request that needs the leader. */
-    public String noLeaderMessage() {
-        return (number() == 0 ? "the cluster" : "shard " + name()) + " " + NO_LEADER + ": try again in a moment. "
-                + RECOVERY_HINT;
+    public PeerRejectedException noLeader() {
+        return new PeerRejectedException(
+                ErrorKind.UNAVAILABLE,
+                (number() == 0 ? "the cluster" : "shard " + name())
+                        + " currently has no leader: try again in a moment. " + RECOVERY_HINT);
     }
 
     /** Returns the peer endpoints of the group's other members. */

@@ -99,7 +99,7 @@ public final class ShardCommands implements PeerService {
     public CompletableFuture<byte[]> forward(ClusterRequest request) {
         var leader = shard.otherLeader();
         if (leader.isEmpty() || request.arguments().containsKey(FORWARDED)) {
-            return reject(shard.noLeaderMessage());
+            return CompletableFuture.failedFuture(shard.noLeader());
         }
         return peers.call(
                 leader.get().peerAddress(),

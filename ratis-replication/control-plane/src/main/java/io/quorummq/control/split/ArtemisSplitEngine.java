@@ -3,6 +3,7 @@ package io.quorummq.control.split;
 
 import io.quorummq.control.layout.ShardSplit;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.split.JournalPruner;
 import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.replication.artemis.SplitFiles;
@@ -59,6 +60,13 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
                 .map(range -> check.crossingRoute(split.tenant(), range)
                         .or(() -> check.waitingCopies(split.tenant(), range, waiting)))
                 .orElseGet(() -> check.crossingRoute(split.tenant()));
+    }
+
+    @Override
+    public ErrorKind obstacleKind(ShardSplit split, LeaderContext leader) {
+        return split.range().isPresent() && leader.broker().splitCheck().needsSpreading(split.tenant())
+                ? ErrorKind.TENANT_NOT_SPREAD
+                : ErrorKind.OTHER;
     }
 
     /** Describes an obstacle that can also be found after the engine has stopped, when the answer is final. */

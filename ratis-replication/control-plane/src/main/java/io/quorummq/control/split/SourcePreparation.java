@@ -12,6 +12,7 @@ import io.quorummq.control.shard.Shard;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
+import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -68,11 +69,13 @@ final class SourcePreparation {
     }
 
     /** Describes why the running engine's shard cannot be split as planned, if there is a reason. */
-    static Optional<String> obstacle(ShardSplit split, Shard source, LeaderContext leader, SplitEngine engine) {
+    static Optional<PeerRejectedException> obstacle(
+            ShardSplit split, Shard source, LeaderContext leader, SplitEngine engine) {
         if (!hasFounders(source, split)) {
-            return Optional.of("the nodes of shard " + source.name() + " are being changed");
+            return Optional.of(new PeerRejectedException("the nodes of shard " + source.name() + " are being changed"));
         }
-        return engine.obstacle(split, leader);
+        return engine.obstacle(split, leader)
+                .map(reason -> new PeerRejectedException(engine.obstacleKind(split, leader), reason));
     }
 
     /** Returns whether the shard has a replica on each founder of the split, and no others unless it is shard 0. */
@@ -113,7 +116,7 @@ final class SourcePreparation {
             cancel("node " + failed.get().node() + " failed to copy the files: "
                     + failed.get().failure());
         } else if (areReady(reports) || !hasFounders(source, split)) {
-            var obstacle = obstacle(split, source, leader, engine);
+            var obstacle = obstacle(split, source, leader, engine).map(Throwable::getMessage);
             isOver = true;
             if (obstacle.isPresent()) {
                 cancel(obstacle.get());

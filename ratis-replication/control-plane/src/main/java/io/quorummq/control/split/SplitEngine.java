@@ -3,6 +3,7 @@ package io.quorummq.control.split;
 
 import io.quorummq.control.layout.ShardSplit;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.split.JournalPruner;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.util.Optional;
@@ -20,6 +21,11 @@ public interface SplitEngine {
 
     /** Describes why the running engine cannot be split as planned, if there is a reason. */
     Optional<String> obstacle(ShardSplit split, LeaderContext leader);
+
+    /** Returns the kind of the {@link #obstacle}. */
+    default ErrorKind obstacleKind(ShardSplit split, LeaderContext leader) {
+        return ErrorKind.OTHER;
+    }
 
     /** Sets an action that runs after a graceful stop of the engine, while the leader can still write to the log. This may first wait briefly for prepared transactions. */
     void afterStop(ShardSplit split, LeaderContext leader, Consumer<Verdict> action);

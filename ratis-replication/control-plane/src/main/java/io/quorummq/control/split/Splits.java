@@ -114,7 +114,7 @@ public final class Splits implements NodeService {
         var obstacle =
                 SourcePreparation.obstacle(ShardSplit.parse(request.plan()), context.shard(), context.leader(), engine);
         if (obstacle.isPresent()) {
-            throw new PeerRejectedException(obstacle.get());
+            throw obstacle.get();
         }
         return Empty.INSTANCE;
     }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.status;
 
-import io.quorummq.control.metadata.LastLeaderRecord;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.peer.NodeAddress;
@@ -93,7 +93,7 @@ public final class ClusterStatusCollector {
                 ClusterStatus.UNKNOWN,
                 null,
                 "does not answer: " + cause.getMessage(),
-                LastLeaderRecord.isTooOld(cause) ? ClusterFeatureLevels.FIRST_LEVEL : ClusterFeatureLevels.UNKNOWN);
+                ErrorTexts.isTooOld(cause) ? ClusterFeatureLevels.FIRST_LEVEL : ClusterFeatureLevels.UNKNOWN);
         return new ClusterStatus(
                 cluster.toString(),
                 List.of(new ShardStatus(shard, null, 0, List.of(replica))),

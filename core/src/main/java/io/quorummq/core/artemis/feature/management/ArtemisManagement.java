@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.management.Inventory.ClientInfo;
@@ -83,8 +84,9 @@ record ArtemisManagement(
     @Override
     public CompletionStage<MessageMove> cancel(String moveId) {
         var move = findMove(moveId)
-                .orElseThrow(
-                        () -> CmqError.PARAMETERS_ERROR.because("moveId", moveId, "a move id listed by DescribeMoves"));
+                .orElseThrow(() -> CmqError.PARAMETERS_ERROR
+                        .because("moveId", moveId, "a move id listed by DescribeMoves")
+                        .withKind(ErrorKind.MOVE_NOT_FOUND));
         operator.require("moveId", moveId, Permission.RECEIVE, move.address());
         return move.cancel();
     }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.push;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.topic.HttpDeliveries;
@@ -88,7 +89,9 @@ public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQSer
     public CompletionStage<Long> retry(Queue pushQueue) {
         var queue = open.get(pushQueue.getID());
         if (queue == null) {
-            throw CmqError.INTERNAL_ERROR.explained("the leader has not started to push yet, nothing was done");
+            throw CmqError.INTERNAL_ERROR
+                    .explained("the leader has not started to push yet, nothing was done")
+                    .withKind(ErrorKind.UNAVAILABLE);
         }
         return queue.retryNow();
     }

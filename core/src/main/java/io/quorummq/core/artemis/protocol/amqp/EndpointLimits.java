@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.artemis.limit.ConnectionUsage;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.LimitedResource;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
-import io.quorummq.core.limit.ResourceLimit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -145,14 +145,11 @@ final class EndpointLimits implements EventHandler {
      * internal errors.
      */
     private static boolean correctCondition(Endpoint endpoint) {
-        var text = String.valueOf(endpoint.getCondition().getDescription());
-        var start = text.indexOf(ResourceLimit.ERROR_PREFIX);
-        var isLimit = start >= 0
-                && AmqpError.INTERNAL_ERROR.equals(endpoint.getCondition().getCondition());
-        if (isLimit) {
-            endpoint.setCondition(conditionOf(text.substring(start)));
-        }
-        return isLimit;
+        var condition = endpoint.getCondition();
+        var limit = ErrorTexts.resourceLimitIn(condition.getDescription())
+                .filter(reason -> AmqpError.INTERNAL_ERROR.equals(condition.getCondition()));
+        limit.ifPresent(reason -> endpoint.setCondition(conditionOf(reason)));
+        return limit.isPresent();
     }
 
     private static ErrorCondition conditionOf(String reason) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.plugin;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.plugin.ExtensionProxy;
 import io.quorummq.core.plugin.ShardPlugins;
 import java.util.Arrays;
@@ -28,7 +29,9 @@ public final class ArtemisPluginRejection extends Exception {
     public static void throwIfMarked(Exception failure) {
         var mark = markOf(failure);
         if (mark.isPresent()) {
-            throw CmqError.PARAMETERS_ERROR.explained(String.valueOf(mark.get().getMessage()));
+            throw CmqError.PARAMETERS_ERROR
+                    .explained(String.valueOf(mark.get().getMessage()))
+                    .withKind(ErrorKind.REJECTED_BY_PLUGIN);
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.plugin;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MqttFields;
@@ -85,9 +86,13 @@ public final class PluginEngine implements EnginePart, SendPolicies {
         try {
             plugins.check(checked);
         } catch (MessageRejectedException e) {
-            throw CmqError.PARAMETERS_ERROR.explained(String.valueOf(e.getMessage()));
+            throw CmqError.PARAMETERS_ERROR
+                    .explained(String.valueOf(e.getMessage()))
+                    .withKind(ErrorKind.REJECTED_BY_PLUGIN);
         } catch (PolicyUnavailableException e) {
-            throw CmqError.SEND_FAILED.explained(e.getMessage() + ", nothing was done");
+            throw CmqError.SEND_FAILED
+                    .explained(e.getMessage() + ", nothing was done")
+                    .withKind(ErrorKind.UNAVAILABLE);
         }
         if (checked.added().isEmpty()) {
             return message;

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.message.NewMessage;
@@ -99,7 +100,9 @@ public record ApiSend(
 
     @Override
     public CmqException diskFullError(long freeBytes, String limit) {
-        return CmqError.SEND_FAILED.because("free disk", freeBytes + " bytes", "more than " + limit);
+        return CmqError.SEND_FAILED
+                .because("free disk", freeBytes + " bytes", "more than " + limit)
+                .withKind(ErrorKind.DISK_FULL);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.tenant.Quota;
@@ -58,6 +59,6 @@ public final class MemoryAlarmRule {
     }
 
     private CmqException error(CmqError error) {
-        return error.explained(alarm.reason());
+        return error.explained(alarm.reason()).withKind(ErrorKind.UNAVAILABLE);
     }
 }

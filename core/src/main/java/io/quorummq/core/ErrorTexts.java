@@ -26,7 +26,9 @@ public final class ErrorTexts {
 
     /** The explanations that releases up to 0.4.0 send with code 6000. */
     private static final Map<ErrorKind, Pattern> FAILURES = patterns(Map.of(
-            ErrorKind.UNAVAILABLE, "nothing was done$|^" + MEMORY_ALARM,
+            ErrorKind.UNAVAILABLE,
+                    "nothing was done$|^all shards of the tenant are unavailable|^tenant \\S+ was not (created|repaired)|"
+                            + "^the tenants cannot be listed|^the usage of tenant |" + MEMORY_ALARM,
             ErrorKind.LEADER_LOST, "^the leader was lost",
             ErrorKind.DISK_FULL, "^free disk="));
 

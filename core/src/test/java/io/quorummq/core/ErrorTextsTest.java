@@ -13,6 +13,8 @@ final class ErrorTextsTest {
     @CsvSource(delimiter = '|', textBlock = """
             UNAVAILABLE        | INTERNAL_ERROR   | there is no leader at the moment, nothing was done
             UNAVAILABLE        | SEND_FAILED      | the memory alarm is raised: 9 MB of the 10 MB heap are in use
+            UNAVAILABLE        | INTERNAL_ERROR   | New queues and addresses are rejected because the memory alarm is raised: 9 MB
+            UNAVAILABLE        | INTERNAL_ERROR   | all shards of the tenant are unavailable
             LEADER_LOST        | INTERNAL_ERROR   | the leader was lost, it is unknown whether this was done
             DISK_FULL          | SEND_FAILED      | free disk=1 bytes, allowed: more than 1 GB
             REJECTED_BY_PLUGIN | PARAMETERS_ERROR | rejected by plugin p: at most 2 items; this one has 3

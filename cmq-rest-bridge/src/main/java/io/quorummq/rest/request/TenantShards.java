@@ -135,7 +135,9 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
         return callAll(true, shard -> callIfAvailable(shard, ask)).thenApply(replies -> {
             replies.keySet().removeAll(unavailable);
             if (replies.isEmpty()) {
-                throw CmqError.INTERNAL_ERROR.explained("all shards of the tenant are unavailable");
+                throw CmqError.INTERNAL_ERROR
+                        .explained("all shards of the tenant are unavailable")
+                        .withKind(ErrorKind.UNAVAILABLE);
             }
             return replies;
         });

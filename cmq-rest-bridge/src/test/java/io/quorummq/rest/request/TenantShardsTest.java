@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Page;
 import io.quorummq.core.remote.TenantPart;
 import io.quorummq.core.tenant.NameRange;
@@ -55,6 +57,25 @@ final class TenantShardsTest {
                         .toCompletableFuture()
                         .join())
                 .hasMessageContaining("shard 2 of the tenant is unavailable, nothing was done");
+    }
+
+    @Test
+    void partialListWithoutAnyShardCanBeRepeated() {
+        var partial = new AuthenticatedRequest(1, 0, "ListQueue", Map.of("allowPartial", "1"), "host");
+        var shards = new TenantShards(
+                (shard, request) -> CompletableFuture.completedFuture(NO_LEADER),
+                Runnable::run,
+                new TenantPart(new Tenant(TenantName.DEFAULT, Map.of()).withRanges(OF_HOME), 0),
+                partial);
+
+        assertThatThrownBy(() -> shards.ask(shard -> new Page.Window(0, 1))
+                        .toCompletableFuture()
+                        .join())
+                .cause()
+                .hasMessageContaining("all shards")
+                .isInstanceOfSatisfying(
+                        CmqException.class,
+                        error -> assertThat(error.details().kind()).isEqualTo(ErrorKind.UNAVAILABLE));
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.message.OpenWire;
@@ -129,7 +130,10 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
             admit(address, isUnbound(address) ? 0 : 1, "a CMQ API request");
         } catch (ActiveMQException rejected) {
             // Callers retry after an internal error, and the alarm clears on its own.
-            throw (alarm.isRaised() ? CmqError.INTERNAL_ERROR : error).explained(String.valueOf(rejected.getMessage()));
+            var reason = String.valueOf(rejected.getMessage());
+            throw alarm.isRaised()
+                    ? CmqError.INTERNAL_ERROR.explained(reason).withKind(ErrorKind.UNAVAILABLE)
+                    : error.explained(reason);
         }
     }
 

@@ -6,6 +6,7 @@ import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Tenant;
@@ -103,8 +104,11 @@ final class PlacementSteps {
                 || now.runningSplit()
                         .filter(split -> split.tenant().equals(name))
                         .isPresent()) {
-            throw CmqError.INTERNAL_ERROR.explained("tenant " + name
-                    + " was not repaired, because its shards may be changing: try again when the split has ended");
+            throw CmqError.INTERNAL_ERROR
+                    .explained(
+                            "tenant " + name
+                                    + " was not repaired, because its shards may be changing: try again when the split has ended")
+                    .withKind(ErrorKind.UNAVAILABLE);
         }
         // A shard that owns no part may still have the record of a deleted tenant of this name.
         long createdMillis = known.entrySet().stream()
@@ -158,9 +162,11 @@ final class PlacementSteps {
             forEachDataShard(tenants.get(TenantName.DEFAULT), shard -> await(owners.reserveName(shard, prepared)));
             return prepared;
         } catch (ShardUnavailableException e) {
-            throw CmqError.INTERNAL_ERROR.explained("tenant " + tenant.name()
-                    + " was not created, because its name must be checked on the default tenant's shard; "
-                    + e.getMessage());
+            throw CmqError.INTERNAL_ERROR
+                    .explained("tenant " + tenant.name()
+                            + " was not created, because its name must be checked on the default tenant's shard; "
+                            + e.getMessage())
+                    .withKind(ErrorKind.UNAVAILABLE);
         }
     }
 

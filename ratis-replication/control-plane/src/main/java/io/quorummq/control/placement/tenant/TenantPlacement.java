@@ -13,6 +13,7 @@ import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.tenant.Tenant;
@@ -114,19 +115,23 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
     public CompletionStage<Void> create(Tenant tenant, OptionalInt shard) {
         return explainUnavailability(
                 run(steps -> steps.create(tenant, shard)),
+                ErrorKind.OTHER,
                 "tenant " + tenant.name() + " is recorded and becomes usable when its shard is back");
     }
 
     @Override
     public CompletionStage<Void> delete(TenantName name) {
         return explainUnavailability(
-                run(steps -> steps.delete(name)), "it is unknown whether tenant " + name + " was deleted");
+                run(steps -> steps.delete(name)),
+                ErrorKind.OTHER,
+                "it is unknown whether tenant " + name + " was deleted");
     }
 
     @Override
     public CompletionStage<List<TenantStatistics>> statistics() {
         var own = OwnerCommands.statisticsOf(OwnerCommands.tenants(leader()));
-        return explainUnavailability(collector.ofAll(own, shardCount()), "the tenants cannot be listed completely");
+        return explainUnavailability(
+                collector.ofAll(own, shardCount()), ErrorKind.UNAVAILABLE, "the tenants cannot be listed completely");
     }
 
     @Override
@@ -143,20 +148,24 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
             return CompletableFuture.completedStage(local.orElseThrow().statistics(name::equals));
         }
         var home = recorded.map(Tenant::shard).orElseGet(() -> layout.current().shardOf(name));
-        return explainUnavailability(collector.of(name, home), "the usage of tenant " + name + " cannot be read");
+        return explainUnavailability(
+                collector.of(name, home), ErrorKind.UNAVAILABLE, "the usage of tenant " + name + " cannot be read");
     }
 
     /**
      * Turns an unavailable shard into an error for the client. That is left out after a loss of leadership, because the
      * request would then count as not executed and be repeated.
      */
-    private <T> CompletionStage<T> explainUnavailability(CompletableFuture<T> result, String consequence) {
+    private <T> CompletionStage<T> explainUnavailability(
+            CompletableFuture<T> result, ErrorKind kind, String consequence) {
         var term = shards.metadata().serving();
         return result.exceptionally(failure -> {
             var cause = FutureFailure.cause(failure);
             throw cause instanceof ShardUnavailableException
                             && shards.metadata().serving().equals(term)
-                    ? CmqError.INTERNAL_ERROR.explained(consequence + "; " + cause.getMessage())
+                    ? CmqError.INTERNAL_ERROR
+                            .explained(consequence + "; " + cause.getMessage())
+                            .withKind(kind)
                     : new CompletionException(cause);
         });
     }

@@ -3,10 +3,12 @@ package io.quorummq;
 
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +21,8 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.reflect.PrivateField;
 import io.quorummq.node.Node;
 import io.quorummq.replication.identity.MemberIdentity;
@@ -33,6 +37,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.postoffice.Bindings;
+import org.apache.activemq.artemis.core.postoffice.PostOffice;
+import org.apache.activemq.artemis.core.server.Bindable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -228,6 +236,51 @@ final class ArchitectureTest {
                 .should()
                 .resideInAnyPackage(allowed.toArray(String[]::new))
                 .because("every group has a place in ENGINE_GROUPS")
+                .check(product);
+    }
+
+    /** Any other caller would have to find out by itself whether a queue has stored the message. */
+    @Test
+    void onlyTheRouterRoutes() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(MessageRouter.class)
+                .should()
+                .accessTargetWhere(targetOwner(assignableTo(PostOffice.class)
+                                .or(assignableTo(Bindings.class))
+                                .or(assignableTo(Binding.class))
+                                .or(assignableTo(Bindable.class)))
+                        .and(target(nameMatching("route|routeWithAck|processRoute|redistribute")))
+                        .and(DescribedPredicate.describe(
+                                "of another class",
+                                access -> !access.getTargetOwner().equals(access.getOriginOwner()))))
+                .check(product);
+    }
+
+    @Test
+    void onlyOneClassHasTheHooksOfASend() {
+        methods()
+                .that()
+                .haveNameMatching("(before|after)(Send|MessageRoute)|on(Send|MessageRoute)Exception")
+                .and()
+                .haveRawParameterTypes(DescribedPredicate.describe(
+                        "those of Artemis",
+                        types -> types.stream().anyMatch(type -> type.isEquivalentTo(boolean.class))))
+                .and()
+                .areDeclaredInClassesThat()
+                .resideInAPackage(ENGINE + "..")
+                .should()
+                .beDeclaredIn(ENGINE + ".engine.SendSteps")
+                .check(product);
+    }
+
+    @Test
+    void onlyOneClassBuildsDeadLetters() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(DeadLetters.class)
+                .should()
+                .accessTargetWhere(target(nameMatching("setDeadLetterReason|referenceOriginalMessage")))
                 .check(product);
     }
 

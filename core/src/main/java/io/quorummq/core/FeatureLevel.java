@@ -77,6 +77,9 @@ public interface FeatureLevel {
     /** The level from which a new cluster records at which level it began, and checks the issuer of OIDC providers. */
     int FOUNDING_LEVEL = 6;
 
+    /** The level at which {@code ::} is escaped in MQTT topics and client ids. */
+    int MQTT_COLONS = 6;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

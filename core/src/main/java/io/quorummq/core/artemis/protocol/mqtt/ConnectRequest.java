@@ -9,6 +9,7 @@ import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The parsed contents of an MQTT client's CONNECT packet.
  *
  * @param packet the packet to pass to Artemis, which always has a client id and never a will
+ * @param clientId the id of the session, in which {@code ::} may be escaped
  * @param user the ID of the user, which is empty until the client has been authenticated
  * @param expiry how long the session is kept after its connection has closed
  * @param silenceMax the time without a packet after which the client counts as disconnected
@@ -32,7 +34,11 @@ record ConnectRequest(
         @Nullable MqttWill will) {
 
     /** Parses a CONNECT packet, and sets the protocol version and client id on the Artemis connection. */
-    static ConnectRequest read(MqttConnectMessage connect, MqttSessionAccessor artemis, MQTTProtocolManager protocol)
+    static ConnectRequest read(
+            MqttConnectMessage connect,
+            MqttSessionAccessor artemis,
+            MQTTProtocolManager protocol,
+            UnaryOperator<String> sessionIds)
             throws PacketRejectedException {
         var header = connect.variableHeader();
         artemis.session().setVersion(MQTTVersion.getVersion(header.version()));
@@ -52,6 +58,7 @@ record ConnectRequest(
             artemis.connection().setClientIdAssignedByBroker(true);
         }
         artemis.connection().setClientID(clientId);
+        clientId = sessionIds.apply(clientId);
         return new ConnectRequest(
                 packetForArtemis(connect, clientId),
                 clientId,

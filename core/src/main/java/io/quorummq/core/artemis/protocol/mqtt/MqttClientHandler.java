@@ -128,7 +128,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         }
         user = connect.payload().userName();
         writer().configure(connect.variableHeader().properties());
-        var parsed = ConnectRequest.read(connect, artemis(), protocol);
+        var parsed = ConnectRequest.read(connect, artemis(), protocol, engine::sessionIdOf);
         try {
             server.validateUser(user, parsed.password(), artemis().connection(), protocol.getSecurityDomain());
         } catch (ActiveMQSecurityException alreadyLogged) {
@@ -138,27 +138,32 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         }
         user = CredentialSecurityManager.idOf(user, parsed.password(), artemis().connection());
         var request = parsed.authenticatedAs(Objects.requireNonNull(user));
+        // The login has seen the id that the client has sent.
+        artemis().connection().setClientID(request.clientId());
+        var topics = engine.topicsOf(request.user(), protocol.getPrefixes());
         var will = request.will();
         if (will != null) {
             // Nobody would get the error when the will is due.
             engine.texts()
                     .checkName(
-                            will.message().getAddressSimpleString(), artemis().connection());
+                            topics.resolve(will.message()).getAddressSimpleString(),
+                            artemis().connection());
         }
-        engine.sessions().connect(request, this, protocol.isAllowLinkStealing(), session -> attach(session, request));
+        engine.sessions()
+                .connect(request, this, protocol.isAllowLinkStealing(), session -> attach(session, request, topics));
     }
 
     /** Completes CONNECT. The session must be locked and have no other connection. */
-    private void attach(MqttClientSession session, ConnectRequest request) throws Exception {
+    private void attach(MqttClientSession session, ConnectRequest request, TopicResolver topics) throws Exception {
         var artemis = artemis();
         var deliveries = new MqttDeliveryHandler(server, artemis, writer(), session, protocol);
-        var publisher = new MqttPublishHandler(server, artemis, writer(), session, engine.retained(), protocol);
+        var publisher = new MqttPublishHandler(server, artemis, writer(), session, engine.retained(), protocol, topics);
         var spread = new SpreadSubscriber(server, artemis, protocol, session, engine, deliveries);
         attachment = new SessionAttachment(
                 session,
                 publisher,
                 deliveries,
-                new MqttSubscribeHandler(server, artemis, session, engine, spread),
+                new MqttSubscribeHandler(server, artemis, session, engine, spread, topics),
                 spread);
         writer().followWritesOf(session.context());
         artemis.deliverThrough(deliveries);

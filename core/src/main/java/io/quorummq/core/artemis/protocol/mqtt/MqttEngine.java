@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.outbox.MessageRetainer;
 import io.quorummq.core.artemis.feature.remote.MqttShards;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
@@ -19,6 +20,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
@@ -40,6 +42,7 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
     private final RetainedMessages retained;
     private final SubscriptionQueues queues;
     private final SpreadSubscriptions spread;
+    private final QualifiedQueues qualifiedQueues;
     private final MqttSessionRegistry sessions;
     private final RejectionLog refusals;
     private final TextLimits texts;
@@ -64,9 +67,10 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
         this.refusals = new RejectionLog("MQTT request", context.clock());
         this.journal = new MqttSessionJournal(server, context.level(), context.unreadableItems());
         this.subscriptions = new SubscriptionStore(server);
-        this.retained = new RetainedMessages(server, security.owners());
+        this.retained = new RetainedMessages(server, security.owners(), subscriptions);
         this.queues = new SubscriptionQueues(server, subscriptions, retained);
         this.spread = new SpreadSubscriptions(subscriptions, security.owners(), () -> context.part(RemoteEngine.class));
+        this.qualifiedQueues = new QualifiedQueues(queues, spread, context.clock());
         this.sessions = new MqttSessionRegistry(
                 server,
                 journal,
@@ -140,6 +144,18 @@ public final class MqttEngine implements MessageRetainer, MqttShards.Owner {
     /** Returns the credentials that own a persistent session. This also works after the engine has stopped. */
     public Set<String> sessionOwners() {
         return sessions.persistentSessionOwners();
+    }
+
+    TopicResolver topicsOf(String user, Map<SimpleString, RoutingType> prefixes) {
+        return new TopicResolver(server, context.level(), qualifiedQueues, user, prefixes);
+    }
+
+    /** Returns the id of a client's session, with which the names of its queues begin. An existing session keeps its id. */
+    String sessionIdOf(String clientId) {
+        var escaped = DoubleColons.escape(clientId);
+        var isEscaped = sessions.contains(escaped)
+                || (context.level().allows(FeatureLevel.MQTT_COLONS) && !sessions.contains(clientId));
+        return isEscaped ? escaped : clientId;
     }
 
     MqttSessionRegistry sessions() {

@@ -70,7 +70,7 @@ final class MqttMetadata {
                 .filter(ReplyTo::isTopic)
                 .map(topic -> MQTTUtil.getMqttTopicFromCoreAddress(topic.address(), session.getWildcardConfiguration()))
                 .filter(topic -> topic.indexOf(MQTTUtil.HASH) < 0 && topic.indexOf(MQTTUtil.PLUS) < 0)
-                .ifPresent(topic -> addString(MqttPropertyType.RESPONSE_TOPIC, topic, to));
+                .ifPresent(topic -> addString(MqttPropertyType.RESPONSE_TOPIC, DoubleColons.unescape(topic), to));
         var type = MqttPropertyType.CORRELATION_DATA.value();
         metadata.correlationId()
                 .map(id -> message.getCorrelationID() instanceof byte[] bytes

@@ -35,6 +35,7 @@ final class MqttPublishHandler {
     private final MqttClientSession session;
     private final RetainedMessages retained;
     private final MQTTProtocolManager protocol;
+    private final TopicResolver topics;
     private final Map<Integer, String> aliases = new HashMap<>();
     private long aliasCharacters;
     private boolean hasProducer;
@@ -45,13 +46,19 @@ final class MqttPublishHandler {
             PacketWriter writer,
             MqttClientSession session,
             RetainedMessages retained,
-            MQTTProtocolManager protocol) {
+            MQTTProtocolManager protocol,
+            TopicResolver topics) {
         this.server = server;
         this.artemis = artemis;
         this.writer = writer;
         this.session = session;
         this.retained = retained;
         this.protocol = protocol;
+        this.topics = topics;
+    }
+
+    TopicResolver topics() {
+        return topics;
     }
 
     /** Handles PUBLISH. */
@@ -73,9 +80,9 @@ final class MqttPublishHandler {
         String reason = null;
         try {
             if (qos != MqttQoS.EXACTLY_ONCE) {
-                store(toMessage(artemis, topic, packet));
+                store(topics.resolve(toMessage(artemis, topic, packet)));
             } else if (!session.incoming().contains(id)) {
-                storeOnce(toMessage(artemis, topic, packet), id);
+                storeOnce(topics.resolve(toMessage(artemis, topic, packet)), id);
             }
         } catch (ActiveMQSecurityException | PolicyRejectionException e) {
             // MQTT 3 has no negative acknowledgement.

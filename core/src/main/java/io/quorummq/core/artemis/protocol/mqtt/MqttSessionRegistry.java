@@ -117,6 +117,10 @@ final class MqttSessionRegistry {
                 .collect(Collectors.toSet());
     }
 
+    boolean contains(String clientId) {
+        return sessions.containsKey(clientId);
+    }
+
     private MqttClientSession create(String clientId) {
         return new MqttClientSession(clientId, server.newOperationContext(), journal);
     }

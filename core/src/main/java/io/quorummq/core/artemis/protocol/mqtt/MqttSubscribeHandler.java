@@ -15,6 +15,7 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttUnsubscribePayload;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class MqttSubscribeHandler {
     private final MqttClientSession session;
     private final MqttEngine engine;
     private final SpreadSubscriber spread;
+    private final TopicResolver topics;
     private @Nullable MqttMessage response;
 
     MqttSubscribeHandler(
@@ -46,12 +48,14 @@ final class MqttSubscribeHandler {
             MqttSessionAccessor artemis,
             MqttClientSession session,
             MqttEngine engine,
-            SpreadSubscriber spread) {
+            SpreadSubscriber spread,
+            TopicResolver topics) {
         this.server = server;
         this.artemis = artemis;
         this.session = session;
         this.engine = engine;
         this.spread = spread;
+        this.topics = topics;
     }
 
     /** Captures the SUBACK or UNSUBACK that Artemis produces. */
@@ -64,7 +68,8 @@ final class MqttSubscribeHandler {
             throws Exception {
         var reasonCodes = new ArrayList<Integer>();
         for (var subscription : packet.payload().topicSubscriptions()) {
-            var reasonCode = subscribe(subscription, packet, artemisHandler);
+            var resolved = new MqttTopicSubscription(resolve(subscription.topicFilter()), subscription.option());
+            var reasonCode = subscribe(resolved, packet, artemisHandler);
             if (reasonCode.isEmpty()) {
                 break;
             }
@@ -118,6 +123,14 @@ final class MqttSubscribeHandler {
             sendRetained(filter, name);
         }
         return result;
+    }
+
+    /** A subscription keeps its filter, even if a queue with that name has been created since. */
+    private String resolve(String filter) throws Exception {
+        var escaped = DoubleColons.escape(filter);
+        return escaped.equals(filter) || artemis.state().getSubscriptionItem(escaped) != null
+                ? escaped
+                : topics.resolveFilter(filter);
     }
 
     private Optional<Integer> subscribeSpread(
@@ -196,9 +209,15 @@ final class MqttSubscribeHandler {
     /** Handles UNSUBSCRIBE and returns the UNSUBACK, or empty if Artemis has closed the connection. */
     Optional<MqttMessage> unsubscribe(MqttUnsubscribeMessage packet, Consumer<MqttMessage> artemisHandler)
             throws Exception {
+        var filters = new ArrayList<String>();
+        for (var filter : packet.payload().topics()) {
+            filters.add(resolve(filter));
+        }
+        var resolved = new MqttUnsubscribeMessage(
+                packet.fixedHeader(), packet.idAndPropertiesVariableHeader(), new MqttUnsubscribePayload(filters));
         // Stop deliveries first. Closing a consumer during a QoS 0 delivery would block both for 30 seconds.
         artemis.serverSession().stop();
-        spread.unsubscribe(packet.payload().topics(), () -> delegateToArtemis(artemisHandler, packet));
+        spread.unsubscribe(filters, () -> delegateToArtemis(artemisHandler, resolved));
         var result = Optional.ofNullable(response);
         artemis.serverSession().start();
         store();

@@ -45,7 +45,7 @@ final class PublishEncoder {
         var qos = MqttQoS.valueOf(Math.min(option.qos().value(), qosOf(message)));
         var isRetained = message.containsProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY)
                 || (option.isRetainAsPublished() && message.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY));
-        var topic = topicOf(message, subscription);
+        var topic = DoubleColons.unescape(topicOf(message, subscription));
         var properties = artemis.isMqtt5() ? propertiesOf(message) : null;
         var alias = aliasFor(topic);
         if (properties != null && alias > 0) {
@@ -81,14 +81,17 @@ final class PublishEncoder {
 
     /**
      * A filter without wildcards matches only itself. The address is less reliable, because releases before 0.4.0 have replaced
-     * some with the AMQP field {@code to}, which can be any text.
+     * some with the AMQP field {@code to}, which can be any text. A subscriber to {@code address::queue} expects that topic, which its stored
+     * filter lacks.
      */
     private String topicOf(Message message, SubscriptionItem subscription) {
-        var filter = MQTTUtil.decomposeSharedSubscriptionTopicFilter(CompositeAddress.extractAddressName(
-                        subscription.getSubscription().topicFilter()))
+        var filter = MQTTUtil.decomposeSharedSubscriptionTopicFilter(
+                        subscription.getSubscription().topicFilter())
                 .getB();
         var wildcards = artemis.session().getWildcardConfiguration();
-        if (!wildcards.isWild(MQTTUtil.getCoreAddressFromMqttTopic(filter, wildcards))) {
+        var wasPublishedToQueue =
+                CompositeAddress.isFullyQualified(message.getAddress()) && MqttFields.isFromMqtt(message);
+        if (!wasPublishedToQueue && !wildcards.isWild(MQTTUtil.getCoreAddressFromMqttTopic(filter, wildcards))) {
             return filter;
         }
         var topic = MQTTUtil.getMqttTopicFromCoreAddress(Objects.toString(message.getAddress(), ""), wildcards);
@@ -132,10 +135,10 @@ final class PublishEncoder {
             addInteger(MqttPropertyType.PAYLOAD_FORMAT_INDICATOR, format.intValue(), properties);
         }
         addString(MqttPropertyType.CONTENT_TYPE, message.getStringProperty(MQTTUtil.MQTT_CONTENT_TYPE_KEY), properties);
-        addString(
-                MqttPropertyType.RESPONSE_TOPIC,
-                message.getStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY),
-                properties);
+        var responseTopic = message.getStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY);
+        if (responseTopic != null) {
+            addString(MqttPropertyType.RESPONSE_TOPIC, DoubleColons.unescape(responseTopic), properties);
+        }
         if (message.getObjectProperty(MQTTUtil.MQTT_CORRELATION_DATA_KEY) instanceof byte[] data
                 && data.length <= MQTTUtil.TWO_BYTE_INT_MAX) {
             properties.add(new MqttProperties.BinaryProperty(MqttPropertyType.CORRELATION_DATA.value(), data));

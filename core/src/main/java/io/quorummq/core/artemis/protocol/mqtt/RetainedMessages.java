@@ -3,8 +3,10 @@ package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.tenant.TenantResolver;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -13,6 +15,7 @@ import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -20,6 +23,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +39,7 @@ final class RetainedMessages {
 
     private final ActiveMQServer server;
     private final TenantResolver owners;
+    private final SubscriptionStore subscriptions;
 
     /** The newest value of each queue, for as long as it may not be visible in the queue yet. */
     private final Map<Queue, RetainedValue> arriving = new ConcurrentHashMap<>();
@@ -49,7 +54,8 @@ final class RetainedMessages {
     private @Nullable Executor cleaner;
     private volatile boolean isClosed;
 
-    RetainedMessages(ActiveMQServer server, TenantResolver owners) {
+    RetainedMessages(ActiveMQServer server, TenantResolver owners, SubscriptionStore subscriptions) {
+        this.subscriptions = subscriptions;
         this.owners = owners;
         this.server = server;
     }
@@ -69,14 +75,28 @@ final class RetainedMessages {
         if (address != null && address.isTemporary()) {
             return; // sending there needs no permission, and the value would outlive the address
         }
-        var name = SimpleString.of(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + published.getAddress());
+        var name = MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + DoubleColons.escape(published.getAddress());
         var queue = server.locateQueue(name);
         if (queue == null && !isEmpty(published)) {
             queue = server.createQueue(QueueConfiguration.of(name).setAutoCreated(true), true);
         }
-        if (queue == null) {
-            return;
+        if (queue != null) {
+            store(published, queue, tx);
         }
+        var earlier = name.equals(earlierAddress(name)) ? null : server.locateQueue(DoubleColons.unescape(name));
+        if (earlier != null && earlier.getAddress().toString().equals(earlierAddress(name))) {
+            var deletion = new CoreMessage(0, 0).setAddress(published.getAddress());
+            deletion.getBodyBuffer().clear();
+            store(deletion, earlier, tx);
+        }
+    }
+
+    /** Releases up to 0.4.0 have kept the value of the topic {@code a::b} in a queue {@code b} at the address for {@code a}. */
+    private static String earlierAddress(String address) {
+        return CompositeAddress.extractAddressName(DoubleColons.unescape(address));
+    }
+
+    private void store(Message published, Queue queue, @Nullable Transaction tx) throws Exception {
         var storage = server.getStorageManager();
         var message = LargeServerMessageImpl.checkLargeMessage(
                 published.copy(storage.generateID()).setDurable(true), storage);
@@ -147,10 +167,14 @@ final class RetainedMessages {
         var storage = server.getStorageManager();
         var tx = new TransactionImpl(storage);
         try {
-            var pattern = SimpleString.of(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + address);
-            for (var name : server.bindingQuery(pattern).getQueueNames()) {
+            var pattern = MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + address;
+            var names = new LinkedHashSet<>(queuesAt(pattern));
+            if (!pattern.equals(earlierAddress(pattern))) {
+                names.addAll(queuesAt(earlierAddress(pattern)));
+            }
+            for (var name : names) {
                 var queue = server.locateQueue(name);
-                var copy = queue == null ? Optional.<Message>empty() : copyOfNewest(queue);
+                var copy = queue == null ? Optional.<Message>empty() : copyOfNewest(queue, address);
                 if (copy.isPresent()) {
                     copy.get().putStringProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY, (String) null);
                     MQTTUtil.sendMessageDirectlyToQueue(storage, server.getPostOffice(), copy.get(), subscription, tx);
@@ -163,7 +187,11 @@ final class RetainedMessages {
         }
     }
 
-    private Optional<Message> copyOfNewest(Queue queue) {
+    private List<SimpleString> queuesAt(String pattern) throws Exception {
+        return server.bindingQuery(SimpleString.of(pattern)).getQueueNames();
+    }
+
+    private Optional<Message> copyOfNewest(Queue queue, SimpleString pattern) {
         synchronized (lockOf(queue)) {
             var newest = arriving.get(queue);
             try (var stored = queue.browserIterator()) {
@@ -177,8 +205,17 @@ final class RetainedMessages {
             return Optional.ofNullable(newest)
                     .map(RetainedValue::message)
                     .filter(message -> !isEmpty(message) && !message.isExpired())
+                    .filter(message -> subscriptions.matches(topicOf(queue, message), pattern))
                     .map(message -> message.copy(server.getStorageManager().generateID()));
         }
+    }
+
+    /** Returns the address of a value's topic. A queue at an {@link #earlierAddress} can have the value of any topic. */
+    private static String topicOf(Queue queue, Message value) {
+        var name = queue.getName().toString();
+        return name.startsWith(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX)
+                ? name.substring(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX.length())
+                : DoubleColons.escape(Objects.toString(value.getAddress(), ""));
     }
 
     private static boolean isEmpty(Message message) {

@@ -151,11 +151,13 @@ final class SpreadSubscriber {
             item.getConsumer().close(false);
         }
         // The qualified name spares a search of the shards that do not have the topic.
+        // After a colon, Artemis would split it too early.
+        var address = store.address(subscription.topicFilter()).toString();
+        var name = address.endsWith(":") ? queue : CompositeAddress.toFullyQualified(address, queue);
         var consumer = artemis.serverSession()
                 .createConsumer(
                         server.getStorageManager().generateID(),
-                        CompositeAddress.toFullyQualified(
-                                store.address(subscription.topicFilter()), SimpleString.of(queue)),
+                        SimpleString.of(name),
                         SimpleString.of(selector),
                         false,
                         false,

@@ -77,6 +77,13 @@ record SpreadSubscriptions(SubscriptionStore store, TenantResolver owners, Suppl
         return !client.requestMqtt(tenantShards(filter), ANY_ADDRESS, namesake).isEmpty();
     }
 
+    /** Asks the owner of an address whether it has the queue with this qualified name. */
+    CompletableFuture<Boolean> hasQueue(String name) {
+        return shards().request(
+                        List.of(owners.shardOf(name)), SimpleString.of(name), request(Request.FIND_QUEUE, "", "", name))
+                .thenApply(found -> !found.get(0).isEmpty());
+    }
+
     /** Blocks until the owners of the filter have executed a request, and returns all of their responses. */
     List<String> ask(RemoteNames client, Request kind, MqttClientSession session, String filter, String... more)
             throws Exception {

@@ -16,6 +16,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Checks, creates and deletes this shard's queues for {@link SpreadSubscriptions}, whose session may be on any shard. */
@@ -33,6 +34,8 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
         SEND_RETAINED,
         /** Responds whether a session of this shard has the subscription. */
         FIND_SUBSCRIBER,
+        /** Takes a qualified name, and responds whether that queue exists. Needs feature level 6. */
+        FIND_QUEUE,
         DELETE
     }
 
@@ -63,6 +66,9 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
             case FIND_SUBSCRIBER -> {
                 return hasSubscriber(clientId, filter) ? List.of(PRESENT) : List.of();
             }
+            case FIND_QUEUE -> {
+                return hasQueue(request.get(3)) ? List.of(PRESENT) : List.of();
+            }
             case DELETE -> {
                 // The client has a session here too if its login has moved to this shard.
                 if (!hasSubscriber(clientId, filter)) {
@@ -92,6 +98,12 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
         var owner = ExternalAccount.nameIn(Objects.toString(sessionOwner, ""));
         return (creator != null && !creator.toString().equals(owner))
                 || store.isShared(queue.getName().toString());
+    }
+
+    /** Returns whether a message to {@code address::queue} reaches a queue of this shard, whose address may have wildcards. */
+    boolean hasQueue(String qualifiedName) {
+        var queue = server.locateQueue(qualifiedName);
+        return queue != null && store.matches(CompositeAddress.extractAddressName(qualifiedName), queue.getAddress());
     }
 
     private boolean hasSubscriber(String clientId, String filter) {

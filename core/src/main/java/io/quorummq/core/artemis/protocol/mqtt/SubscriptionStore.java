@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,9 +16,11 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.journal.collections.JournalHashMapProvider;
+import org.apache.activemq.artemis.core.postoffice.impl.AddressImpl;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
@@ -57,13 +61,33 @@ final class SubscriptionStore {
     }
 
     /** Takes over writing the subscriptions after Artemis has loaded them. */
-    void open(MQTTStateManager loaded) {
+    void open(MQTTStateManager loaded) throws Exception {
         ArtemisFields.MQTT_STORES_SUBSCRIPTIONS.set(loaded, false);
         if (server.getConfiguration().isMqttSubscriptionPersistenceEnabled()) {
             store = server.locateQueue(MQTTUtil.MQTT_SESSION_STORE);
         }
         states = loaded;
-        all().values().forEach(state -> state.getSubscriptionsPlusID().keySet().forEach(this::trackFilter));
+        for (var state : all().values()) {
+            removeQueueNames(state);
+            state.getSubscriptionsPlusID().keySet().forEach(this::trackFilter);
+        }
+    }
+
+    /** Releases up to 0.4.0 have stored filters with {@code ::}. See {@link TopicResolver#resolveFilter}. */
+    private static void removeQueueNames(MQTTSessionState state) throws Exception {
+        for (var item : List.copyOf(state.getSubscriptionItems())) {
+            var filter = item.getSubscription().topicFilter();
+            if (CompositeAddress.isFullyQualified(filter)) {
+                state.removeSubscription(filter);
+                var topic = CompositeAddress.extractAddressName(filter);
+                if (state.getSubscriptionItem(topic) == null) {
+                    state.addSubscription(SubscriptionItem.of(
+                            new MqttTopicSubscription(
+                                    topic, item.getSubscription().option()),
+                            item.getId()));
+                }
+            }
+        }
     }
 
     /** Returns a copy of Artemis' session states, keyed by client id. */
@@ -122,6 +146,10 @@ final class SubscriptionStore {
     SimpleString queueName(String clientId, String filter) {
         return SimpleString.of(
                 MQTTUtil.getCoreQueueFromMqttTopic(CompositeAddress.extractAddressName(filter), clientId, wildcards()));
+    }
+
+    boolean matches(String address, SimpleString pattern) {
+        return new AddressImpl(SimpleString.of(address), wildcards()).matches(new AddressImpl(pattern, wildcards()));
     }
 
     boolean has(String clientId, String filter) {

@@ -7,6 +7,8 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
+import java.util.Map;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -37,6 +39,9 @@ record WillPublisher(
     void publish(MqttWill will, String owner, @Nullable MqttPublishHandler connection, long now) {
         var message = will.publishedAt(now, server.getStorageManager().generateID());
         try {
+            resolveAgain(
+                    message,
+                    connection == null ? engine.part(MqttEngine.class).topicsOf(owner, Map.of()) : connection.topics());
             if (connection == null) {
                 route(message, owner);
             } else {
@@ -48,6 +53,15 @@ record WillPublisher(
                     owner,
                     null,
                     () -> "discarding the will message to " + message.getAddress() + ": " + e.getMessage());
+        }
+    }
+
+    /** Since CONNECT, the feature level may have risen, or the queue that the topic named may have been deleted. */
+    private static void resolveAgain(Message will, TopicResolver topics) throws Exception {
+        try {
+            topics.resolve(will);
+        } catch (ActiveMQException ownerUnavailable) {
+            // The will keeps its destination, and waits in the outbox.
         }
     }
 

@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_5;
+import static io.quorummq.core.artemis.engine.RawMqttClient.clean;
+import static io.quorummq.core.artemis.engine.RawMqttClient.message;
+import static io.quorummq.core.artemis.engine.RawMqttClient.persistent;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.quorummq.core.queue.QueueAttributes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests MQTT topics, filters and client ids that contain {@code ::}. The clients use shard 0, and "far" is on shard 1. */
+@Tag("slow")
+final class MqttDoubleColonTest {
+    private static final List<MqttTestFixture> FIXTURES = new ArrayList<>();
+
+    private static LinkedShards shards;
+    private static MqttTestFixture mqtt;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        shards = LinkedShards.start(directory, MqttDoubleColonTest::startShard, "far");
+        mqtt = FIXTURES.get(0);
+    }
+
+    private static TestEngine startShard(Path home) {
+        var fixture = new MqttTestFixture(home, xml -> xml);
+        FIXTURES.add(fixture);
+        return fixture.engine;
+    }
+
+    @AfterAll
+    static void stop() {
+        shards.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            @/a/fe80::1,           @/a/fe80::1
+            @/b/+,                 @/b/fe80::1
+            @/c/::1/#,             @/c/::1/v1.0
+            @/d/a::b:::c::,        @/d/a::b:::c::
+            @/e:,                  @/e:
+            @/f/+,                 @/f/%3A%3A1
+            $share/team/@/g/a::1,  @/g/a::1
+            $share/a::b/@/h,       @/h
+            """)
+    void subscriberGetsTheTopicAsPublished(String filter, String topic) throws Exception {
+        for (var side : List.of("near", "far")) {
+            var subscriber = mqtt.subscriber(filter.replace("@", side));
+
+            mqtt.connect().publish(topic.replace("@", side), "text");
+
+            assertThat(subscriber.receive().variableHeader().topicName()).isEqualTo(topic.replace("@", side));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"near", "far"})
+    void similarTopicsHaveTheirOwnRetainedMessages(String side) throws Exception {
+        var topics = List.of(side + "/r/a", side + "/r/a::1", side + "/r/a::2", side + "/r/b::1");
+        for (var topic : topics) {
+            mqtt.connect().publish(message(topic, 1, topic).retained(true));
+        }
+
+        for (var topic : topics) {
+            assertThat(mqtt.subscriber(topic).takeAll(topic)).containsExactly(topic);
+        }
+        assertThat(mqtt.subscriber(side + "/r/+").takeAll(side + "/r/z")).containsExactlyInAnyOrderElementsOf(topics);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"near/will::1, 6", "far/will::1, 6", "near/will::2, 5"})
+    void willIsPublished(String topic, int levelAtConnect) throws Exception {
+        var watcher = mqtt.subscriber(topic);
+        mqtt.engine.featureLevel(levelAtConnect);
+        var client =
+                mqtt.connect(clean(MQTT_5, "").willFlag(true).willTopic(topic).willMessage("gone".getBytes(UTF_8)));
+        mqtt.engine.featureLevel(6);
+
+        client.close();
+
+        assertThat(watcher.take()).isEqualTo("gone");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, near-jobs", "1, far-jobs"})
+    void qualifiedNameOfAnExistingQueueStandsForThatQueue(int shard, String queue) throws Exception {
+        shards.shard(shard).create(queue, QueueAttributes.DEFAULT);
+        var name = queue + "::" + queue;
+
+        mqtt.connect().publish(name, "job");
+        var subscriber = mqtt.subscriber(name);
+        assertThat(subscriber.receive().variableHeader().topicName()).isEqualTo(name);
+        subscriber.unsubscribe(name);
+
+        assertThat(mqtt.subscriber(queue).take()).isEqualTo("job");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void queueIsUnaffectedByRetainedMessagesAndSubscriptionsThatEndWithItsName(int level) throws Exception {
+        var queue = "orders" + level;
+        mqtt.engine.create(queue, QueueAttributes.DEFAULT);
+        mqtt.engine.featureLevel(level);
+        var client = mqtt.subscriber("near/other::" + queue);
+        client.publish(queue, "first");
+
+        client.publish(message(queue + "::" + queue, 1, "second").retained(true));
+        client.disconnect();
+
+        assertThat(mqtt.hasQueue(queue)).isTrue();
+        assertThat(mqtt.subscriber(queue).takeAll(queue)).containsExactly("first", "second");
+    }
+
+    @AfterEach
+    void reset() {
+        mqtt.engine.featureLevel(Integer.MAX_VALUE);
+        shards.network = (from, to, request, deliver) -> deliver.get();
+    }
+
+    @Test
+    void sessionsWithSimilarClientIdsKeepTheirOwnMessagesThroughAnUpgrade() throws Exception {
+        var ids = List.of("old::1", "fe80::1", "fe81::1", "a::b::1");
+        for (var id : ids) {
+            mqtt.engine.featureLevel(id.startsWith("old") ? 5 : 6);
+            var client = mqtt.connect(persistent(MQTT_5, id));
+            client.subscribe("near/ids", 1);
+            client.disconnect();
+        }
+        mqtt.connect().publish("near/ids", "for all");
+
+        mqtt.engine.restart();
+
+        for (var id : ids) {
+            assertThat(mqtt.connect(persistent(MQTT_5, id)).take()).isEqualTo("for all");
+        }
+    }
+
+    @Test
+    void filterThatAnEarlierReleaseHasStoredKeepsItsMessages() throws Exception {
+        mqtt.engine.create("bystander", QueueAttributes.DEFAULT);
+        var client = mqtt.connect(persistent(MQTT_5, "stored"));
+        client.subscribe("near/stored", 1);
+        var state = MQTTStateManager.getInstance(mqtt.engine.engine().server()).getSessionState("stored");
+        state.removeSubscription("near/stored");
+        state.addSubscription(
+                SubscriptionItem.of(new MqttTopicSubscription("near/stored::bystander", MqttQoS.AT_LEAST_ONCE), null));
+        client.subscribe("near/stores-the-session", 1);
+        client.disconnect();
+        mqtt.connect().publish("near/stored", "kept");
+
+        mqtt.engine.restart();
+
+        client = mqtt.connect(persistent(MQTT_5, "stored"));
+        assertThat(client.take()).isEqualTo("kept");
+        client.unsubscribe("near/stored::bystander");
+        assertThat(mqtt.hasQueue("bystander")).isTrue();
+    }
+
+    @Test
+    void valueThatAnEarlierReleaseHasRetainedLastsUntilItIsReplaced() throws Exception {
+        var server = mqtt.engine.engine().server();
+        var queue = server.createQueue(QueueConfiguration.of("$sys.mqtt.retain.near.old.a::9"));
+        var value = new CoreMessage(server.getStorageManager().generateID(), 100).setAddress("near.old.a::9");
+        value.getBodyBuffer().writeBytes("old".getBytes(UTF_8));
+        MQTTUtil.sendMessageDirectlyToQueue(server.getStorageManager(), server.getPostOffice(), value, queue, null);
+        RemoteConsumersTest.eventually(() -> assertThat(queue.getMessageCount()).isOne());
+        var topic = "near/old/a::9";
+
+        assertThat(mqtt.subscriber(topic).takeAll(topic)).containsExactly("old");
+        mqtt.connect().publish(message(topic, 1, "new").retained(true));
+        assertThat(mqtt.subscriber("near/old/#").takeAll(topic)).containsExactly("new");
+    }
+
+    @Test
+    void unsubscribingLeavesTheSubscriptionToTheTopicBeforeTheColons() throws Exception {
+        var client = mqtt.connect(clean(MQTT_5, "both"));
+        client.subscribe("near/u", 1);
+        client.subscribe("near/u::1", 1);
+        assertThat(mqtt.hasQueue("both.near.u:%3A1")).isTrue();
+
+        client.unsubscribe("near/u::1");
+        client.unsubscribe("near/u::1");
+
+        assertThat(mqtt.hasQueue("both.near.u:%3A1")).isFalse();
+        assertThat(client.takeAll("near/u")).isEmpty();
+    }
+
+    @Test
+    void responseTopicArrivesUnchanged() throws Exception {
+        var type = MqttPropertyType.RESPONSE_TOPIC.value();
+        var properties = new MqttProperties();
+        properties.add(new MqttProperties.StringProperty(type, "near/reply::1"));
+        var client = mqtt.subscriber("near/request");
+
+        client.publish(message("near/request", 1, "").properties(properties));
+
+        assertThat(client.receive()
+                        .variableHeader()
+                        .properties()
+                        .getProperty(type)
+                        .value())
+                .isEqualTo("near/reply::1");
+    }
+
+    @Test
+    void publisherContinuesWhileTheOwnerIsUnavailable() throws Exception {
+        var publisher = mqtt.connect();
+        publisher.publish("far/outage::1", "before");
+        shards.network = (from, to, request, deliver) -> CompletableFuture.failedFuture(new IOException("lost"));
+        mqtt.clock.advance(Duration.ofSeconds(2));
+
+        publisher.publish(message("far/outage::1", 1, "during").retained(true));
+        reset();
+
+        RemoteConsumersTest.eventually(
+                () -> assertThat(mqtt.subscriber("far/outage::1").take()).isEqualTo("during"));
+    }
+}

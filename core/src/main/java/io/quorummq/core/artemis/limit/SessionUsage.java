@@ -88,7 +88,7 @@ public final class SessionUsage {
         return CORE.equals(protocol);
     }
 
-    public boolean isMqtt() {
+    private boolean isMqtt() {
         return ErrorFrames.isMqtt(protocol);
     }
 

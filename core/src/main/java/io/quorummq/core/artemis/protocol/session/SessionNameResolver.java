@@ -1,26 +1,76 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.TenantName;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides which addresses are visible to a session, and maps the queue names that it uses to the actual names in its
- * tenant.
- */
+/** Resolves the names that a session uses: whether it may see them, what they are called in its tenant, and which shard has them. */
 record SessionNameResolver(
         ActiveMQServer server,
+        ServerSession session,
+        RemoteEngine otherShards,
         CredentialSecurityManager security,
         @Nullable String user,
         TenantName tenant) {
+    /** Resolves an address as the client has sent it. */
+    ResolvedName resolveAddress(SimpleString requested) {
+        var address = session.removePrefix(requested);
+        if (!isVisible(address)) {
+            return new Hidden(address);
+        }
+        var others = remote().orElse(null);
+        return others != null && others.isRemote(address) ? new Remote(address, others) : new Local(address);
+    }
+
+    /** Resolves a queue name as the client has sent it. */
+    ResolvedName resolveQueue(SimpleString requested) {
+        var name = queue(session.removePrefix(requested));
+        return isQueueVisible(name) ? placeQueue(name) : new Hidden(name);
+    }
+
+    /** Works like {@link #resolveQueue}, but rejects a hidden queue as missing. */
+    ResolvedName requireVisibleQueue(SimpleString requested) throws ActiveMQException {
+        var queue = resolveQueue(requested);
+        if (queue instanceof Hidden) {
+            throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(queue.name());
+        }
+        return queue;
+    }
+
+    /** Resolves the actual name of a queue as local or remote, whether or not it is visible. */
+    ResolvedName placeQueue(SimpleString name) {
+        var others = remote().orElse(null);
+        return others != null && others.mayBeRemote(name) ? new Remote(name, others) : new Local(name);
+    }
+
+    /** Returns the name of a queue for Artemis' session, which keeps the protocol's prefix unless it needs the tenant's. */
+    SimpleString forArtemis(SimpleString requested, ResolvedName queue) {
+        return tenant.isDefault() ? requested : queue.name();
+    }
+
+    /** Returns the access to the names of other shards, unless the session can use only its own shard. */
+    Optional<RemoteNames> remote() {
+        // The connection of a management operation has no transport, and would never release its use of another shard.
+        return session.getRemotingConnection().getTransportConnection() == null
+                ? Optional.empty()
+                : otherShards.namesOf(session);
+    }
+
     /**
      * Returns whether the address is visible to the session.
      *
@@ -69,17 +119,6 @@ record SessionNameResolver(
         return CompositeAddress.isFullyQualified(name)
                 ? CompositeAddress.toFullyQualified(CompositeAddress.extractAddressName(name), own)
                 : own;
-    }
-
-    /**
-     * Removes the tenant's prefix from the client id with which the name of an OpenWire subscription begins. Artemis
-     * creates the queue under the id that the client has sent, but unsubscribes under that of the connection.
-     */
-    SimpleString withoutClientIdPrefix(SimpleString name) {
-        var prefix = tenant.value() + "\\.";
-        return !tenant.isDefault() && name.toString().startsWith(prefix) && server.locateQueue(queue(name)) == null
-                ? SimpleString.of(name.toString().substring(prefix.length()))
-                : name;
     }
 
     /** Returns whether the address is on another shard, and the user is an operator, who may know that. */

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.protocol.session;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.concurrent.Callable;
@@ -36,14 +37,6 @@ record SessionQueueRules(
         }
     }
 
-    SimpleString requireVisibleQueue(SimpleString queue) throws ActiveMQException {
-        var own = names.queue(session.removePrefix(queue));
-        if (!names.isQueueVisible(own)) {
-            throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(own);
-        }
-        return names.tenant().isDefault() ? queue : own;
-    }
-
     QueueConfiguration withTenantPrefix(QueueConfiguration queue) {
         return names.tenant().isDefault()
                 ? queue
@@ -56,7 +49,7 @@ record SessionQueueRules(
         checkName(queue.getAddress());
         checkName(name);
         admission.limits().texts().checkFilter(name, queue.getFilterString(), session.getRemotingConnection());
-        if (server.locateQueue(name) != null && session.remoteQueue(name).isEmpty()) {
+        if (server.locateQueue(name) != null && names.placeQueue(name) instanceof Local) {
             throw ActiveMQMessageBundle.BUNDLE.queueAlreadyExists(
                     name, server.locateQueue(name).getAddress());
         }

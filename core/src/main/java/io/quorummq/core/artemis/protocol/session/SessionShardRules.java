@@ -1,29 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import io.quorummq.core.artemis.feature.remote.RemoteNames;
-import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.artemis.tenant.WrongShardException;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
-import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** Rejects the operations of a session that would need a shard which it cannot reach. Addresses have no prefix. */
 record SessionShardRules(
-        ActiveMQServer server,
-        SessionNameResolver names,
-        RemotingConnection connection,
-        Supplier<Optional<RemoteNames>> remote) {
+        ActiveMQServer server, SessionNameResolver names, RemotingConnection connection, ProtocolRules protocol) {
     /** Rejects an address that the session cannot consume or create on this shard. */
     void requireLocal(SimpleString address) throws ActiveMQException, ReflectiveOperationException {
         if (connection instanceof DelegatedLogin) {
@@ -32,9 +22,7 @@ record SessionShardRules(
         try {
             names.security().requireLocal(names.user(), address);
         } catch (WrongShardException e) {
-            if (isOpenWire()) {
-                new OpenWireClient(connection).reportIfReconnected(e);
-            }
+            protocol.onWrongShard(e);
             throw e;
         }
     }
@@ -50,20 +38,25 @@ record SessionShardRules(
         return names.security().owners().isRemote(address.toString()) && !(connection instanceof DelegatedLogin);
     }
 
+    /** Works like {@link #isRemote}, but is false for a hidden address. */
+    boolean isForwarded(ResolvedName address) {
+        return !(address instanceof Hidden) && isRemote(address.name());
+    }
+
     /**
      * Returns whether the address is a temporary queue or topic of another shard. Rejects such a name if no shard that the session
-     * can reach has it, because creating it here would swallow the reply. MQTT has no temporary queues.
+     * can reach has it, because creating it here would swallow the reply.
      */
     boolean isRemoteTemporary(SimpleString address) throws Exception {
         var owners = names.security().owners();
         if (!owners.hasRanges(names.tenant())
-                || connection instanceof MQTTConnection
+                || !protocol.hasTemporaryQueues()
                 || connection instanceof DelegatedLogin
                 || server.getAddressInfo(address) != null
                 || !TenantResolver.isGeneratedName(address.toString())) {
             return false;
         }
-        var others = remote.get();
+        var others = names.remote();
         if (others.isPresent() && others.get().findTemporary(address) && names.isVisible(address)) {
             return true;
         }
@@ -71,21 +64,14 @@ record SessionShardRules(
                 ? "temporary queue " + address + " no longer exists"
                 : "no such temporary queue on shard " + owners.shard()
                         + ": across shards use a named reply queue instead of " + address;
-        throw connection instanceof ActiveMQProtonRemotingConnection
-                ? new ActiveMQAMQPNotFoundException(reason)
-                : new ActiveMQNonExistentQueueException(reason);
+        throw protocol.missingQueueError(reason);
     }
 
     /** Works like {@link #isRemoteTemporary(SimpleString)}, unless the client is creating its own temporary queue. */
     boolean isRemoteTemporary(SimpleString address, boolean isCreatedAsTemporary) throws Exception {
-        // For OpenWire, Artemis also creates the temporary queue to which a client replies.
         return names.security().owners().hasRanges(names.tenant())
                 && !(connection instanceof DelegatedLogin)
-                && (!isCreatedAsTemporary || (isOpenWire() && !new OpenWireClient(connection).hasGenerated(address)))
+                && (!isCreatedAsTemporary || !protocol.ownsTemporaryQueue(address))
                 && isRemoteTemporary(address);
-    }
-
-    private boolean isOpenWire() {
-        return OpenWire.PROTOCOL.equals(connection.getProtocolName());
     }
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.remote.ConsumerRequest;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
@@ -12,6 +11,9 @@ import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -28,7 +30,6 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
-import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
@@ -39,7 +40,6 @@ import org.apache.activemq.artemis.api.core.client.ClientSession;
 import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.AddressQueryResult;
@@ -55,7 +55,6 @@ import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.utils.CompositeAddress;
@@ -64,16 +63,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * An Artemis session that hides the addresses of other tenants. Permissions already prevent their use, but Artemis
  * answers queries without a permission check, and its errors reveal whether an address exists.
+ *
+ * <p>A request resolves its name to a {@link ResolvedName}, and then goes to Artemis, goes to another shard, or finds nothing.
+ * {@link ProtocolRules} has the differences between the protocols.
  */
 public final class TenantSession extends ServerSessionImpl implements SendTransaction.CommitMode {
     private final ClientAdmission admission;
     private final SessionNameResolver names;
+    private final ProtocolRules protocol;
     private final SessionShardRules shardRules;
     private final SessionQueueRules queueRules;
     private final SessionSendRules sendRules;
     private final SessionUsage usage;
     private final ResourceManager resources;
-    private final RemoteEngine otherShards;
     private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
 
     /** The consumers that a protocol has created for its own purposes, without a permission check. */
@@ -133,12 +135,17 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.usage = usage;
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNameResolver(
-                server, admission.security(), username, admission.security().tenantOf(username));
-        this.shardRules = new SessionShardRules(server, names, connection, this::remote);
+                server,
+                this,
+                admission.remote(),
+                admission.security(),
+                username,
+                admission.security().tenantOf(username));
+        this.protocol = ProtocolRules.of(server, this, admission, usage);
+        this.shardRules = new SessionShardRules(server, names, connection, protocol);
         this.queueRules = new SessionQueueRules(server, this, admission, names, shardRules, usage);
         this.sendRules = new SessionSendRules(server, this, admission, names, shardRules, queueRules, usage);
         this.resources = server.getResourceManager();
-        this.otherShards = admission.remote();
     }
 
     @Override
@@ -153,17 +160,24 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     /** Returns the access to the names of other shards, unless this session can use only its own shard. */
     public Optional<RemoteNames> remote() {
-        // The connection of a management operation has no transport, and would never release its use of another shard.
-        return getRemotingConnection().getTransportConnection() == null ? Optional.empty() : otherShards.namesOf(this);
+        return names.remote();
     }
 
     /** Returns that access if another shard has a visible address, or names that it matches. */
     public Optional<RemoteNames> remoteAt(SimpleString address) {
-        return remote().filter(others -> others.isRemote(removePrefix(address)) && isVisible(address));
+        return names.resolveAddress(address) instanceof Remote remote ? Optional.of(remote.owners()) : Optional.empty();
     }
 
-    Optional<RemoteNames> remoteQueue(SimpleString name) {
-        return remote().filter(others -> others.mayBeRemote(removePrefix(name)));
+    SessionNameResolver names() {
+        return names;
+    }
+
+    SessionShardRules shardRules() {
+        return shardRules;
+    }
+
+    SessionQueueRules queueRules() {
+        return queueRules;
     }
 
     private boolean isVisible(SimpleString address) {
@@ -172,20 +186,20 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
-        var own = names.queue(removePrefix(name));
-        queueRules.checkName(own);
-        closedConsumers.queried(own);
-        if (names.isQueueVisible(own)) {
-            var local = super.executeQueueQuery(own);
-            var remote = remoteQueue(own);
-            if (remote.isPresent()) {
-                return remote.get().queryQueue(own).orElse(local);
-            }
-            // A core client would create a temporary queue that it cannot find, in order to send to it.
-            return local.isExists() || !usage.isCore()
-                    ? local
-                    : remote().flatMap(others -> others.queryTemporary(own)).orElse(local);
+        var queue = names.resolveQueue(name);
+        queueRules.checkName(queue.name());
+        closedConsumers.queried(queue.name());
+        if (queue instanceof Hidden) {
+            return queryHiddenQueue(queue.name());
         }
+        var local = super.executeQueueQuery(queue.name());
+        if (queue instanceof Remote remote) {
+            return remote.owners().queryQueue(remote.name()).orElse(local);
+        }
+        return local.isExists() ? local : protocol.substituteQueue(queue.name()).orElse(local);
+    }
+
+    private QueueQueryResult queryHiddenQueue(SimpleString own) throws ActiveMQException {
         if (names.isKnownToBeOnAnotherShard(own)) {
             // Told that the queue is missing, a core client would silently use one with the prefix "jms.queue.".
             throw names.notFoundError(own);
@@ -198,11 +212,11 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public AddressQueryResult executeAddressQuery(SimpleString name) throws Exception {
         queueRules.checkName(name);
-        var remote = remoteAt(name);
-        if (remote.isPresent()) {
-            return remote.get().queryAddress(removePrefix(name));
+        var address = names.resolveAddress(name);
+        if (address instanceof Remote remote) {
+            return remote.owners().queryAddress(remote.name());
         }
-        return isVisible(name)
+        return address instanceof Local
                 ? super.executeAddressQuery(name)
                 : new AddressQueryResult(name, null, -1, false, false, false, false, -1);
     }
@@ -210,9 +224,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public BindingQueryResult executeBindingQuery(SimpleString address) throws Exception {
         queueRules.checkName(address);
-        // The client itself would create a missing temporary queue, or report it without the reason.
-        if (usage.isCore() && shardRules.isRemoteTemporary(removePrefix(address))) {
-            return RemoteQueries.bindings(removePrefix(address));
+        var substitute = protocol.substituteBindings(removePrefix(address));
+        if (substitute.isPresent()) {
+            return substitute.get();
         }
         if (!isVisible(address)) {
             return new BindingQueryResult(
@@ -227,47 +241,38 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     }
 
     @Override
-    public @Nullable SimpleString getMatchingQueue(SimpleString address, RoutingType routing) throws Exception {
-        var remote = remoteAt(address);
-        if (remote.isPresent()) {
-            return remote.get().matchingQueue(removePrefix(address), routing);
+    public @Nullable SimpleString getMatchingQueue(SimpleString name, RoutingType routing) throws Exception {
+        var address = names.resolveAddress(name);
+        if (address instanceof Remote remote) {
+            return remote.owners().matchingQueue(remote.name(), routing);
         }
-        return isVisible(address) ? super.getMatchingQueue(address, routing) : null;
+        return address instanceof Local ? super.getMatchingQueue(name, routing) : null;
     }
 
     @Override
     public AutoCreateResult checkAutoCreate(QueueConfiguration queue) throws Exception {
         queueRules.checkName(queue.getAddress());
-        var bare = removePrefix(queue.getAddress());
-        if (shardRules.isRemoteTemporary(bare, queue.isTemporary())
-                || (!queue.isTemporary()
-                        && (shardRules.isRemote(bare) || remoteAt(bare).isPresent())
-                        && names.isVisible(bare))) {
+        var address = names.resolveAddress(queue.getAddress());
+        if (shardRules.isRemoteTemporary(address.name(), queue.isTemporary())
+                || (!queue.isTemporary() && (address instanceof Remote || shardRules.isForwarded(address)))) {
             // A producer needs nothing on this shard, and the owner creates a consumer's queue.
-            if (usage.isOpenWire() && queue.isFqqn()) {
-                remote().ifPresent(others -> others.expectConsumerOf(queue));
-            }
+            protocol.onRemoteAutoCreate(queue);
             return AutoCreateResult.EXISTED;
         }
-        if (isVisible(queue.getAddress())
-                || (queue.isTemporary()
-                        && TenantResolver.isGeneratedName(queue.getAddress().toString()))) {
-            return super.checkAutoCreate(queueRules.withTenantPrefix(queue));
-        }
-        if (getRemotingConnection() instanceof ActiveMQProtonRemotingConnection) {
-            return AutoCreateResult.NOT_FOUND;
-        }
-        // The other protocols would go on to query the server directly.
-        throw names.notFoundError(queue.getAddress());
+        var mayBeClaimed = queue.isTemporary()
+                && TenantResolver.isGeneratedName(queue.getAddress().toString());
+        return address instanceof Hidden && !mayBeClaimed
+                ? protocol.rejectAutoCreate(names.notFoundError(queue.getAddress()))
+                : super.checkAutoCreate(queueRules.withTenantPrefix(queue));
     }
 
     @Override
     public AddressInfo createAddress(AddressInfo address, boolean autoCreated) throws Exception {
-        var bare = removePrefix(address.getName());
-        var remote = remoteAt(bare);
-        if (remote.isPresent()) {
+        var resolved = names.resolveAddress(address.getName());
+        var bare = resolved.name();
+        if (resolved instanceof Remote remote) {
             queueRules.checkName(bare);
-            remote.get().createAddress(getAddressAndRoutingType(address), autoCreated);
+            remote.owners().createAddress(getAddressAndRoutingType(address), autoCreated);
             return address;
         }
         var isClaimed = admission.tenants().claim(bare, names.tenant());
@@ -279,39 +284,26 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public Queue createQueue(QueueConfiguration queue) throws Exception {
-        var address = removePrefix(queue.getAddress());
-        if (usage.isCore()
-                && queue.isAutoCreated()
-                && !queue.isTemporary()
-                && shardRules.isRemote(address)
-                && names.isVisible(address)) {
-            var owner = remoteAt(address);
-            if (owner.isPresent()) {
-                owner.get().tryAutoCreate(queueRules.forOwner(queue));
-            }
-            // A JMS client goes on after this error. If the queue is still missing, its first message or consumer
-            // creates it.
-            throw new ActiveMQQueueExistsException("address " + address + " is on another shard");
-        }
-        var remote = remoteAt(address);
-        if (remote.isPresent()) {
-            return remote.get().createQueue(queueRules.forOwner(queue), false);
+        var address = names.resolveAddress(queue.getAddress());
+        protocol.beforeCreateQueue(queue, address);
+        if (address instanceof Remote remote) {
+            return remote.owners().createQueue(queueRules.forOwner(queue), false);
         }
         if (queue.isTemporary()) {
-            admission.tenants().claim(address, names.tenant());
+            admission.tenants().claim(address.name(), names.tenant());
         }
         return queueRules.createChecked(
-                address, () -> super.createQueue(queueRules.admitQueue(queue, queue.isTemporary())));
+                address.name(), () -> super.createQueue(queueRules.admitQueue(queue, queue.isTemporary())));
     }
 
     @Override
     public void createSharedQueue(QueueConfiguration queue) throws Exception {
-        var remote = remoteAt(queue.getAddress());
-        if (remote.isPresent()) {
-            remote.get().createQueue(queueRules.forOwner(queue), true);
+        var address = names.resolveAddress(queue.getAddress());
+        if (address instanceof Remote remote) {
+            remote.owners().createQueue(queueRules.forOwner(queue), true);
             return;
         }
-        queueRules.createChecked(removePrefix(queue.getAddress()), () -> {
+        queueRules.createChecked(address.name(), () -> {
             super.createSharedQueue(queueRules.admitQueue(queue, false));
             return queue;
         });
@@ -319,22 +311,20 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public void deleteQueue(SimpleString name, boolean enforceSecurity) throws Exception {
-        // Artemis deletes a shared MQTT subscription with its last consumer, even though other subscribers may be
-        // offline. It also knows nothing of the other shards.
-        if (remotingConnection instanceof MQTTConnection
-                && admission.mqtt().keepsQueue(remotingConnection.getClientID(), name)) {
+        var requested = protocol.queueToDelete(name).orElse(null);
+        if (requested == null) {
             return;
         }
-        var own = queueRules.requireVisibleQueue(usage.isOpenWire() ? names.withoutClientIdPrefix(name) : name);
-        var remote = remoteQueue(own);
-        if (remote.isEmpty() && server.locateQueue(removePrefix(own)) == null) {
-            shardRules.requireLocal(removePrefix(own));
+        var queue = names.requireVisibleQueue(requested);
+        if (queue instanceof Local && server.locateQueue(queue.name()) == null) {
+            shardRules.requireLocal(queue.name());
         }
+        var own = names.forArtemis(requested, queue);
         if (closedConsumers.explainsDeletionOf(own) && DeletionRules.isJmsSession(server, this)) {
             return;
         }
-        if (remote.isPresent()) {
-            remote.get().deleteQueue(removePrefix(own), true);
+        if (queue instanceof Remote remote) {
+            remote.owners().deleteQueue(remote.name(), true);
         } else {
             super.deleteQueue(own, enforceSecurity);
         }
@@ -352,7 +342,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public ServerConsumer createConsumer(
             long id,
-            SimpleString queue,
+            SimpleString name,
             SimpleString filter,
             int priority,
             boolean browseOnly,
@@ -361,38 +351,45 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean enforceSecurity)
             throws Exception {
         admission.limits().texts().checkSelector(filter, remotingConnection);
-        var name = queueRules.requireVisibleQueue(queue);
+        var queue = names.requireVisibleQueue(name);
         var isRestored = restoredConsumers.remove(id);
-        var isLocal = server.locateQueue(CompositeAddress.extractQueueName(removePrefix(name))) != null;
-        var remote = isRestored && !isLocal ? remote() : remoteQueue(name);
-        if (remote.isEmpty()) {
-            shardRules.requireLocalQueue(removePrefix(name));
+        if (isRestored && isMissing(queue.name()) && remote().isPresent()) {
+            queue = new Remote(queue.name(), remote().orElseThrow());
+        }
+        if (queue instanceof Local) {
+            shardRules.requireLocalQueue(queue.name());
         }
         usage.addConsumer(id);
         if (skipsPermissions || !enforceSecurity) {
             uncheckedConsumers.add(id);
         }
         try {
-            if (remote.isPresent()) {
-                // The core protocol itself creates no queue for a consumer, but its JMS client would have done so.
-                // The queue of an MQTT subscription is created separately, with a selector.
-                var mayCreate = usage.isCore() ? DeletionRules.isJmsSession(server, this) : !usage.isMqtt();
-                return add(remote.get()
+            if (queue instanceof Remote remote) {
+                var mayCreate = protocol.consumerCreatesQueue();
+                var request = new ConsumerRequest(
+                        id,
+                        remote.name(),
+                        filter,
+                        priority,
+                        browseOnly,
+                        supportLargeMessage,
+                        credits,
+                        mayCreate,
+                        isRestored);
+                return add(remote.owners()
                         .createConsumer(
-                                new ConsumerRequest(
-                                        id,
-                                        removePrefix(name),
-                                        filter,
-                                        priority,
-                                        browseOnly,
-                                        supportLargeMessage,
-                                        credits,
-                                        mayCreate,
-                                        isRestored),
+                                request,
                                 () -> new RemoteConsumer.SessionState(this, callback, started, preAcknowledge)));
             }
             return super.createConsumer(
-                    id, name, filter, priority, browseOnly, supportLargeMessage, credits, enforceSecurity);
+                    id,
+                    names.forArtemis(name, queue),
+                    filter,
+                    priority,
+                    browseOnly,
+                    supportLargeMessage,
+                    credits,
+                    enforceSecurity);
         } finally {
             if (locateConsumer(id) == null) {
                 usage.removeLink(id);
@@ -413,15 +410,18 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     /** Returns whether a core client's consumer will wait for its queue in the background, because that may be on another shard. */
     public boolean restoresRemotely(long consumer, SimpleString queue) {
         var name = names.queue(removePrefix(queue));
-        var isMissing = server.locateQueue(CompositeAddress.extractQueueName(name)) == null;
         // The queue of a non-durable subscription is created by a request that is still on its way.
-        var isRemote = isMissing
+        var isRemote = isMissing(name)
                 ? remote().filter(RemoteNames::seesOtherShards).isPresent()
-                : remoteQueue(name).isPresent();
+                : names.placeQueue(name) instanceof Remote;
         if (isRemote) {
             restoredConsumers.add(consumer);
         }
         return isRemote;
+    }
+
+    private boolean isMissing(SimpleString queue) {
+        return server.locateQueue(CompositeAddress.extractQueueName(queue)) == null;
     }
 
     @Override
@@ -546,15 +546,12 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         });
     }
 
-    /**
-     * Discards a message that was sent in a failed transaction. A Core client learns the reason when it commits,
-     * because an error for each message would only be logged.
-     */
+    /** Discards a message that was sent in a failed transaction. */
     private RoutingStatus discard(Message message, LimitExceededException reason) throws Exception {
         if (message instanceof LargeServerMessage large) {
             large.deleteFile();
         }
-        if (!usage.isCore()) {
+        if (protocol.rejectsSendsInFailedTransaction()) {
             throw usage.connection().reportToClient(reason);
         }
         return RoutingStatus.OK;

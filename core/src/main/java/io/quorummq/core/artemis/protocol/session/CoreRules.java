@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.BindingQueryResult;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
+
+/** The special cases of the core protocol, whose clients query and create their destinations themselves. */
+record CoreRules(ActiveMQServer server, TenantSession session) implements ProtocolRules {
+    /** The client would create a temporary queue that it cannot find, in order to send to it. */
+    @Override
+    public Optional<QueueQueryResult> substituteQueue(SimpleString name) {
+        return session.remote().flatMap(others -> others.queryTemporary(name));
+    }
+
+    /** The client would create a missing temporary queue, or report it without the reason. */
+    @Override
+    public Optional<BindingQueryResult> substituteBindings(SimpleString address) throws Exception {
+        return session.shardRules().isRemoteTemporary(address)
+                ? Optional.of(RemoteQueries.bindings(address))
+                : Optional.empty();
+    }
+
+    /** Keeps a producer independent of the shard that has its queue. */
+    @Override
+    public void beforeCreateQueue(QueueConfiguration queue, ResolvedName address) throws Exception {
+        if (queue.isAutoCreated()
+                && !queue.isTemporary()
+                && session.shardRules().isForwarded(address)) {
+            if (address instanceof Remote remote) {
+                remote.owners().tryAutoCreate(session.queueRules().forOwner(queue));
+            }
+            // A JMS client goes on after this error. If the queue is still missing, its first message or consumer
+            // creates it.
+            throw new ActiveMQQueueExistsException("address " + address.name() + " is on another shard");
+        }
+    }
+
+    /** The protocol itself creates no queue for a consumer, but its JMS client would have done so. */
+    @Override
+    public boolean consumerCreatesQueue() {
+        return DeletionRules.isJmsSession(server, session);
+    }
+
+    /** An error for each message would only be logged. */
+    @Override
+    public boolean rejectsSendsInFailedTransaction() {
+        return false;
+    }
+}

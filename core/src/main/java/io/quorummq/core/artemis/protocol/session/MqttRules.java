@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/** The special cases of MQTT, whose queues {@link MqttEngine} manages. */
+record MqttRules(MqttEngine engine, RemotingConnection connection) implements ProtocolRules {
+    /**
+     * Artemis deletes a shared subscription with its last consumer, even though other subscribers may be offline. It also knows
+     * nothing of the other shards.
+     */
+    @Override
+    public Optional<SimpleString> queueToDelete(SimpleString name) {
+        return engine.keepsQueue(connection.getClientID(), name) ? Optional.empty() : Optional.of(name);
+    }
+
+    /** The queue of a subscription is created separately, with a selector. */
+    @Override
+    public boolean consumerCreatesQueue() {
+        return false;
+    }
+
+    @Override
+    public boolean hasTemporaryQueues() {
+        return false;
+    }
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/** The special cases of OpenWire. They use reflection, because this module does not depend on the OpenWire classes. */
+record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingConnection connection)
+        implements ProtocolRules {
+    /** Only this request has the routing type and the filter with which a consumer's queue is to be created. */
+    @Override
+    public void onRemoteAutoCreate(QueueConfiguration queue) {
+        if (queue.isFqqn()) {
+            names.remote().ifPresent(others -> others.expectConsumerOf(queue));
+        }
+    }
+
+    /**
+     * Removes the tenant's prefix from the client id with which the name of a subscription begins. Artemis creates the queue under
+     * the id that the client has sent, but unsubscribes under that of the connection.
+     */
+    @Override
+    public Optional<SimpleString> queueToDelete(SimpleString name) {
+        var prefix = names.tenant().value() + "\\.";
+        var hasPrefix = !names.tenant().isDefault()
+                && name.toString().startsWith(prefix)
+                && server.locateQueue(names.queue(name)) == null;
+        return Optional.of(hasPrefix ? SimpleString.of(name.toString().substring(prefix.length())) : name);
+    }
+
+    /**
+     * Sends the error to the exception listener of a client that has reconnected. Such a client ignores the responses to
+     * the commands with which it restores its consumers.
+     */
+    @Override
+    public void onWrongShard(ActiveMQException error) throws ReflectiveOperationException {
+        if ((boolean) call(call(connection, "getContext"), "isReconnect")) {
+            connection
+                    .getClass()
+                    .getMethod("serviceException", Throwable.class)
+                    .invoke(connection, new IllegalStateException(error.getMessage()));
+        }
+    }
+
+    /** Artemis also creates the temporary queue to which a client replies. The client's own begin with its connection id. */
+    @Override
+    public boolean ownsTemporaryQueue(SimpleString name) throws ReflectiveOperationException {
+        return name.toString().startsWith(call(call(connection, "getContext"), "getConnectionId") + ":");
+    }
+
+    private static Object call(Object target, String getter) throws ReflectiveOperationException {
+        return target.getClass().getMethod(getter).invoke(target);
+    }
+}

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.artemis.limit.SessionUsage;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.AutoCreateResult;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.BindingQueryResult;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+
+/** The special cases of a protocol in a {@link TenantSession}. The defaults apply to a protocol without any, such as STOMP. */
+interface ProtocolRules {
+    /** Selects the rules. A session that acts for a client of another shard has that client's protocol, but not its connection. */
+    static ProtocolRules of(
+            ActiveMQServer server, TenantSession session, ClientAdmission admission, SessionUsage usage) {
+        var connection = session.getRemotingConnection();
+        if (usage.isCore()) {
+            return new CoreRules(server, session);
+        }
+        if (usage.isOpenWire()) {
+            return new OpenWireRules(server, session.names(), connection);
+        }
+        if (connection instanceof MQTTConnection) {
+            return new MqttRules(admission.mqtt(), connection);
+        }
+        return connection instanceof ActiveMQProtonRemotingConnection ? new AmqpRules() : new ProtocolRules() {};
+    }
+
+    /** Returns what to report in place of a local queue that does not exist. */
+    default Optional<QueueQueryResult> substituteQueue(SimpleString name) {
+        return Optional.empty();
+    }
+
+    /** Returns what to report in place of this shard's bindings of an address. */
+    default Optional<BindingQueryResult> substituteBindings(SimpleString address) throws Exception {
+        return Optional.empty();
+    }
+
+    /** Rejects the auto-creation of a hidden address. Without an exception, most protocols would go on to query the server directly. */
+    default AutoCreateResult rejectAutoCreate(ActiveMQException notFound) throws ActiveMQException {
+        throw notFound;
+    }
+
+    /** Called when a queue is not auto-created because it belongs to another shard. */
+    default void onRemoteAutoCreate(QueueConfiguration queue) {}
+
+    /** Called first for a request to create a queue, which an exception ends. */
+    default void beforeCreateQueue(QueueConfiguration queue, ResolvedName address) throws Exception {}
+
+    /** Returns the queue that a request to delete this name means, or an empty result if the request is to be ignored. */
+    default Optional<SimpleString> queueToDelete(SimpleString name) {
+        return Optional.of(name);
+    }
+
+    /** Returns whether another shard may auto-create the missing queue of a new consumer. */
+    default boolean consumerCreatesQueue() {
+        return true;
+    }
+
+    /** Returns whether each send in a failed transaction gets the error, in addition to the commit. */
+    default boolean rejectsSendsInFailedTransaction() {
+        return true;
+    }
+
+    /** Called before a request fails because it needs a shard that the session cannot reach. */
+    default void onWrongShard(ActiveMQException error) throws ReflectiveOperationException {}
+
+    default boolean hasTemporaryQueues() {
+        return true;
+    }
+
+    /** Returns whether a temporary queue that is being auto-created is the client's own. */
+    default boolean ownsTemporaryQueue(SimpleString name) throws ReflectiveOperationException {
+        return true;
+    }
+
+    default ActiveMQException missingQueueError(String reason) {
+        return new ActiveMQNonExistentQueueException(reason);
+    }
+}

@@ -10,7 +10,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -134,9 +133,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     }
 
     private ActiveMQException commitError(LimitExceededException reason) {
-        return tx instanceof ProtonTransactionImpl
-                ? reason
-                : new ActiveMQException(reason.reason(), ActiveMQExceptionType.TRANSACTION_ROLLED_BACK);
+        return tx instanceof ProtonTransactionImpl ? reason : new LimitRollbackException(reason);
     }
 
     /**

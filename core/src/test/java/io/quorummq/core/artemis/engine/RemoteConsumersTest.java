@@ -98,6 +98,18 @@ final class RemoteConsumersTest {
     }
 
     @Test
+    void unsubscribingFromAQueueIsRejectedByItsShard() throws Exception {
+        var name = "far-no-subscription";
+        try (var connection = connect(Protocol.CORE)) {
+            var session = connection.createSession();
+            ForwardingShards.send(session, name, List.of("kept"));
+            awaitCount(1, name, 1);
+
+            assertThatThrownBy(() -> session.unsubscribe(name)).hasMessageContaining("is a queue, not a subscription");
+        }
+    }
+
+    @Test
     void convertedMessageCanBeAcknowledgedAfterItsContentWasDropped() throws Exception {
         var name = "far.converted";
         var bodies = List.of("x".repeat(10_000));

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
 import java.time.Duration;
@@ -11,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -224,15 +222,23 @@ public final class RemoteNames {
         awaitEarlierSends(address);
         client.await(() -> Futures.allOf(queues.shardsOf(address).stream()
                 .map(shard -> client.request(shard, operation, name.toString())
-                        .exceptionallyCompose(failure ->
-                                // An earlier attempt has deleted it, or this part of a wildcard was never created.
-                                FutureFailure.cause(failure) instanceof ActiveMQNonExistentQueueException missing
-                                                && !isKeptFrom(missing)
-                                        ? CompletableFuture.completedFuture(List.of())
-                                        : CompletableFuture.failedFuture(failure)))
+                        .exceptionallyCompose(failure -> ignoreIfGone(shard, name, failure)))
                 .toList()));
         queues.forget(name);
         client.shared().links().forgetTemporaryQueue(client, CompositeAddress.extractQueueName(name));
+    }
+
+    /**
+     * Ignores the failure to delete a queue that an earlier attempt has deleted, or a part of a wildcard that was never created. The
+     * owner is asked, because unsubscribing from a queue that is no subscription fails with the same type of error.
+     */
+    private CompletableFuture<List<String>> ignoreIfGone(int shard, SimpleString queue, Throwable failure) {
+        var failed = CompletableFuture.<List<String>>failedFuture(failure);
+        if (!(FutureFailure.cause(failure) instanceof ActiveMQNonExistentQueueException)) {
+            return failed;
+        }
+        return client.request(shard, Frame.Operation.QUERY_QUEUE, queue.toString())
+                .thenCompose(found -> found.isEmpty() ? CompletableFuture.completedFuture(found) : failed);
     }
 
     /** Corrects the routing type of a subscription that the client consumes. */
@@ -244,11 +250,6 @@ public final class RemoteNames {
     /** Notes how the owner is to create a missing queue, if the client's next request is for a consumer of it. */
     public void expectConsumerOf(QueueConfiguration queue) {
         queues.expect(queue);
-    }
-
-    /** Unsubscribing from a queue that is no subscription fails with the same type of error as a missing queue. */
-    private static boolean isKeptFrom(ActiveMQException error) {
-        return String.valueOf(error.getMessage()).contains(DeletionRules.NO_SUBSCRIPTION);
     }
 
     /** Creates the consumer of a queue that {@linkplain #mayBeRemote may be remote}. The session must add it to its own. */

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.limit.LimitExceededException;
+import io.quorummq.core.artemis.limit.LimitRollbackException;
 import io.quorummq.core.artemis.limit.OpenTransaction;
 import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
@@ -17,7 +18,6 @@ import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.tenant.TenantResolver;
-import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
@@ -638,11 +638,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
         try {
             super.xaCommit(xid, onePhase);
-        } catch (ActiveMQException e) {
-            if (String.valueOf(e.getMessage()).startsWith(ResourceLimit.ERROR_PREFIX)) {
-                throw new ActiveMQXAException(XAException.XA_RBROLLBACK, e.getMessage());
-            }
-            throw e;
+        } catch (LimitExceededException | LimitRollbackException e) {
+            throw new ActiveMQXAException(XAException.XA_RBROLLBACK, e.getMessage());
         }
     }
 

@@ -26,7 +26,7 @@ import org.apache.activemq.artemis.protocol.amqp.broker.ProtonProtocolManagerFac
  */
 public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
     /** Follows the name of a queue that a client has tried to delete as if it were a subscription. */
-    public static final String NO_SUBSCRIPTION = " is a queue, not a subscription, so unsubscribing cannot delete it";
+    private static final String NO_SUBSCRIPTION = " is a queue, not a subscription, so unsubscribing cannot delete it";
 
     private final ActiveMQServer server;
 

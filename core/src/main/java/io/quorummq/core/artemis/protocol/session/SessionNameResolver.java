@@ -37,15 +37,14 @@ record SessionNameResolver(
         return others != null && others.isRemote(address) ? new Remote(address, others) : new Local(address);
     }
 
-    /** Resolves a queue name as the client has sent it. */
-    ResolvedName resolveQueue(SimpleString requested) {
-        var name = queue(session.removePrefix(requested));
+    /** Resolves the {@linkplain #queue actual name} of a queue. */
+    ResolvedName resolveQueue(SimpleString name) {
         return isQueueVisible(name) ? placeQueue(name) : new Hidden(name);
     }
 
-    /** Works like {@link #resolveQueue}, but rejects a hidden queue as missing. */
+    /** Resolves a queue name as the client has sent it, and rejects a hidden queue as missing. */
     ResolvedName requireVisibleQueue(SimpleString requested) throws ActiveMQException {
-        var queue = resolveQueue(requested);
+        var queue = resolveQueue(queue(session.removePrefix(requested)));
         if (queue instanceof Hidden) {
             throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(queue.name());
         }
@@ -56,6 +55,11 @@ record SessionNameResolver(
     ResolvedName placeQueue(SimpleString name) {
         var others = remote().orElse(null);
         return others != null && others.mayBeRemote(name) ? new Remote(name, others) : new Local(name);
+    }
+
+    /** Resolves a queue that is about to be created on an unknown shard. */
+    ResolvedName onAnyShard(SimpleString name) {
+        return remote().<ResolvedName>map(others -> new Remote(name, others)).orElseGet(() -> new Local(name));
     }
 
     /** Returns the name of a queue for Artemis' session, which keeps the protocol's prefix unless it needs the tenant's. */

@@ -186,17 +186,18 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
-        var queue = names.resolveQueue(name);
-        queueRules.checkName(queue.name());
-        closedConsumers.queried(queue.name());
+        var own = names.queue(removePrefix(name));
+        queueRules.checkName(own);
+        closedConsumers.queried(own);
+        var queue = names.resolveQueue(own);
         if (queue instanceof Hidden) {
-            return queryHiddenQueue(queue.name());
+            return queryHiddenQueue(own);
         }
-        var local = super.executeQueueQuery(queue.name());
+        var local = super.executeQueueQuery(own);
         if (queue instanceof Remote remote) {
-            return remote.owners().queryQueue(remote.name()).orElse(local);
+            return remote.owners().queryQueue(own).orElse(local);
         }
-        return local.isExists() ? local : protocol.substituteQueue(queue.name()).orElse(local);
+        return local.isExists() ? local : protocol.substituteQueue(own).orElse(local);
     }
 
     private QueueQueryResult queryHiddenQueue(SimpleString own) throws ActiveMQException {
@@ -353,8 +354,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         admission.limits().texts().checkSelector(filter, remotingConnection);
         var queue = names.requireVisibleQueue(name);
         var isRestored = restoredConsumers.remove(id);
-        if (isRestored && isMissing(queue.name()) && remote().isPresent()) {
-            queue = new Remote(queue.name(), remote().orElseThrow());
+        if (isRestored && isMissing(queue.name())) {
+            queue = names.onAnyShard(queue.name());
         }
         if (queue instanceof Local) {
             shardRules.requireLocalQueue(queue.name());

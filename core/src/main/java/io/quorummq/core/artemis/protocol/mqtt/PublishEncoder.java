@@ -81,8 +81,8 @@ final class PublishEncoder {
 
     /**
      * A filter without wildcards matches only itself. The address is less reliable, because releases before 0.4.0 have replaced
-     * some with the AMQP field {@code to}, which can be any text. A subscriber to {@code address::queue} expects that topic, which its stored
-     * filter lacks.
+     * some with the AMQP field {@code to}, which can be any text. A subscriber to {@code address::queue} expects that topic,
+     * which its stored filter lacks.
      */
     private String topicOf(Message message, SubscriptionItem subscription) {
         var filter = MQTTUtil.decomposeSharedSubscriptionTopicFilter(

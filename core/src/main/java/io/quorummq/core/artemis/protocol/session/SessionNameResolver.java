@@ -12,10 +12,14 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.QueueConfigurationUtils;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -57,9 +61,23 @@ record SessionNameResolver(
         return others != null && others.mayBeRemote(name) ? new Remote(name, others) : new Local(name);
     }
 
-    /** Resolves a queue that is about to be created on an unknown shard. */
-    ResolvedName onAnyShard(SimpleString name) {
-        return remote().<ResolvedName>map(others -> new Remote(name, others)).orElseGet(() -> new Local(name));
+    /** Returns whether another shard may have the queue of a consumer that a client is restoring, or may be about to get it. */
+    boolean mayAppearRemotely(SimpleString requested) {
+        var name = queue(session.removePrefix(requested));
+        // The queue of a non-durable subscription is created by a request that is still on its way.
+        return isMissing(name)
+                ? remote().filter(RemoteNames::seesOtherShards).isPresent()
+                : placeQueue(name) instanceof Remote;
+    }
+
+    /** Resolves the queue of such a consumer as remote, unless it exists on this shard. */
+    ResolvedName placeRestored(ResolvedName queue) {
+        var others = remote().orElse(null);
+        return others != null && isMissing(queue.name()) ? new Remote(queue.name(), others) : queue;
+    }
+
+    private boolean isMissing(SimpleString queue) {
+        return server.locateQueue(CompositeAddress.extractQueueName(queue)) == null;
     }
 
     /** Returns the name of a queue for Artemis' session, which keeps the protocol's prefix unless it needs the tenant's. */
@@ -125,8 +143,19 @@ record SessionNameResolver(
                 : own;
     }
 
+    /** Reports a hidden queue as missing. */
+    QueueQueryResult queryHiddenQueue(SimpleString name) throws ActiveMQException {
+        if (isKnownToBeOnAnotherShard(name)) {
+            // Told that the queue is missing, a core client would silently use one with the prefix "jms.queue.".
+            throw notFoundError(name);
+        }
+        var missing = QueueConfiguration.of(name);
+        QueueConfigurationUtils.applyDynamicDefaults(missing, new AddressSettings());
+        return new QueueQueryResult(missing, 0, 0, false, false, null);
+    }
+
     /** Returns whether the address is on another shard, and the user is an operator, who may know that. */
-    boolean isKnownToBeOnAnotherShard(SimpleString address) {
+    private boolean isKnownToBeOnAnotherShard(SimpleString address) {
         return security.owners().isForeign(security.owners().of(address.toString())) && security.isOperator(user);
     }
 

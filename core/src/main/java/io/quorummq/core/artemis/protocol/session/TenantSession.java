@@ -50,14 +50,11 @@ import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
-import org.apache.activemq.artemis.core.server.impl.QueueConfigurationUtils;
 import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
-import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
-import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,23 +188,13 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         closedConsumers.queried(own);
         var queue = names.resolveQueue(own);
         if (queue instanceof Hidden) {
-            return queryHiddenQueue(own);
+            return names.queryHiddenQueue(own);
         }
         var local = super.executeQueueQuery(own);
         if (queue instanceof Remote remote) {
             return remote.owners().queryQueue(own).orElse(local);
         }
         return local.isExists() ? local : protocol.substituteQueue(own).orElse(local);
-    }
-
-    private QueueQueryResult queryHiddenQueue(SimpleString own) throws ActiveMQException {
-        if (names.isKnownToBeOnAnotherShard(own)) {
-            // Told that the queue is missing, a core client would silently use one with the prefix "jms.queue.".
-            throw names.notFoundError(own);
-        }
-        var missing = QueueConfiguration.of(own);
-        QueueConfigurationUtils.applyDynamicDefaults(missing, new AddressSettings());
-        return new QueueQueryResult(missing, 0, 0, false, false, null);
     }
 
     @Override
@@ -354,8 +341,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         admission.limits().texts().checkSelector(filter, remotingConnection);
         var queue = names.requireVisibleQueue(name);
         var isRestored = restoredConsumers.remove(id);
-        if (isRestored && isMissing(queue.name())) {
-            queue = names.onAnyShard(queue.name());
+        if (isRestored) {
+            queue = names.placeRestored(queue);
         }
         if (queue instanceof Local) {
             shardRules.requireLocalQueue(queue.name());
@@ -410,19 +397,11 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     /** Returns whether a core client's consumer will wait for its queue in the background, because that may be on another shard. */
     public boolean restoresRemotely(long consumer, SimpleString queue) {
-        var name = names.queue(removePrefix(queue));
-        // The queue of a non-durable subscription is created by a request that is still on its way.
-        var isRemote = isMissing(name)
-                ? remote().filter(RemoteNames::seesOtherShards).isPresent()
-                : names.placeQueue(name) instanceof Remote;
+        var isRemote = names.mayAppearRemotely(queue);
         if (isRemote) {
             restoredConsumers.add(consumer);
         }
         return isRemote;
-    }
-
-    private boolean isMissing(SimpleString queue) {
-        return server.locateQueue(CompositeAddress.extractQueueName(queue)) == null;
     }
 
     @Override

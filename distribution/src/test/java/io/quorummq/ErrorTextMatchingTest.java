@@ -52,10 +52,8 @@ final class ErrorTextMatchingTest {
             Map.entry("ClusterCommand", 1),
             Map.entry("ClusterStatus", 1),
             Map.entry("RecoverOptions", 1),
-            // Errors within the engine.
-            Map.entry("BatchDelivery", 1),
-            Map.entry("RemoteNames", 1),
-            Map.entry("TenantSession", 1));
+            // The reason that a dead letter stores.
+            Map.entry("Undeliverable", 1));
 
     @Test
     void onlyErrorTextsRecognizesOurErrorsByTheirText() throws IOException {

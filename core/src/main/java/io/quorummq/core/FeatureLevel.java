@@ -80,6 +80,9 @@ public interface FeatureLevel {
     /** The level at which nodes send the kind of an error beside its text. */
     int ERROR_KINDS = 6;
 
+    /** The level at which {@code ::} is escaped in MQTT topics and client ids. */
+    int MQTT_COLONS = 6;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

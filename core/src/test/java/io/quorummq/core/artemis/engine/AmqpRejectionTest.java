@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.message.Delivery;
@@ -146,8 +147,7 @@ class AmqpRejectionTest {
 
         rejectFirst("making", delivery -> delivery.reject("test:unwanted", "not this one"));
 
-        assertThat(engine.engine().server().locateQueue("dead-of-making").getMessageCount())
-                .isEqualTo(1);
+        await().ignoreExceptions().until(() -> engine.gate("dead-of-making").getMessageCount() == 1);
     }
 
     @Test

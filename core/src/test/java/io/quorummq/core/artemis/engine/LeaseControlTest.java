@@ -279,7 +279,7 @@ class LeaseControlTest {
                             leases().deadLetter(held.get(2).handle(), "bad"))
                     .<CompletableFuture<?>>map(CompletionStage::toCompletableFuture)
                     .toList();
-            assertThat(engine.gate().flushExecutor()).isTrue();
+            TestEngine.awaitExecutor(engine.gate());
 
             assertThat(responses).noneMatch(CompletableFuture::isDone);
         } finally {

@@ -60,7 +60,7 @@ class LeaseTest {
             assertThat(again.get(0).handle()).isNotEqualTo(first.get(0).handle());
             assertThat(delete(engine, first.get(0))).hasSize(1);
             assertThat(delete(engine, again.get(0))).isEmpty();
-            assertThat(engine.broker().counts(engine.orders()).leased()).isZero();
+            assertThat(engine.counts("orders").leased()).isZero();
         }
     }
 
@@ -89,7 +89,7 @@ class LeaseTest {
             assertThat(delete(engine, again.get(0))).isEmpty();
             engine.restart();
             assertThat(engine.receive(2)).isEmpty();
-            assertThat(engine.broker().counts(engine.orders()).active()).isZero();
+            assertThat(engine.counts("orders").active()).isZero();
         }
     }
 
@@ -123,7 +123,7 @@ class LeaseTest {
             engine.send("now");
 
             assertThat(engine.receive(16)).extracting(Delivery::body).containsExactly("now");
-            assertThat(engine.broker().counts(engine.orders()).delayed()).isEqualTo(1);
+            assertThat(engine.counts("orders").delayed()).isEqualTo(1);
             engine.restart();
             var later = engine.receive(16, Duration.ofSeconds(10));
             assertThat(later).extracting(Delivery::body).containsExactly("later");
@@ -144,7 +144,7 @@ class LeaseTest {
 
             // A page counter is updated after the acknowledgements.
             await().untilAsserted(() -> {
-                var counts = engine.broker().counts(engine.orders());
+                var counts = engine.counts("orders");
                 assertThat(counts.active() + counts.leased() + counts.delayed())
                         .as("%s", counts)
                         .isZero();
@@ -178,7 +178,7 @@ class LeaseTest {
                 assertThat(received).as("after %d", seen.size()).isNotEmpty();
                 received.forEach(one -> assertThat(seen.add(one.id().value())).isTrue());
             }
-            assertThat(engine.broker().counts(engine.orders()).leased()).isEqualTo(2000);
+            assertThat(engine.counts("orders").leased()).isEqualTo(2000);
         }
     }
 
@@ -227,7 +227,7 @@ class LeaseTest {
                     session.rollback();
                 }
             }
-            await().until(() -> engine.broker().counts(engine.orders()).active() == 1);
+            await().until(() -> engine.counts("orders").active() == 1);
             engine.restart();
             assertThat(engine.receive(1)).extracting(Delivery::receiveCount).containsExactly(3);
         }

@@ -179,7 +179,7 @@ class RewindTest {
             send(engine, 1, 30);
             assertThat(take(engine, 30)).hasSize(30);
             var pages = engine.gate().getPagingStore();
-            await().until(() -> engine.broker().counts(engine.orders()).rewindable() == 30);
+            await().until(() -> engine.counts("orders").rewindable() == 30);
             assertThat(pages.getNumberOfPages()).isGreaterThan(2);
 
             clock.advance(Duration.ofMinutes(40));
@@ -192,7 +192,7 @@ class RewindTest {
             assertThat(take(engine, 10)).isEqualTo(range(31, 40));
             clock.advance(Duration.ofHours(2));
             await().until(() -> pages.getNumberOfPages() <= 1);
-            assertThat(engine.broker().counts(engine.orders()).rewindable()).isZero();
+            assertThat(engine.counts("orders").rewindable()).isZero();
         }
     }
 
@@ -296,7 +296,7 @@ class RewindTest {
                     .isZero();
             rewind(engine, before);
             assertThat(engine.receive(1, Duration.ofMillis(300))).isEmpty();
-            await().until(() -> engine.broker().counts(engine.orders()).rewindable() == 0);
+            await().until(() -> engine.counts("orders").rewindable() == 0);
 
             send(engine, 26, 27);
             assertThat(take(engine, 2)).hasSize(2);
@@ -315,7 +315,7 @@ class RewindTest {
             await().until(() -> engine.gate().getPagingStore().getNumberOfPages() <= 4);
 
             rewind(engine, times.get(0));
-            var left = engine.broker().counts(engine.orders()).active();
+            var left = engine.counts("orders").active();
             assertThat(left).isBetween(5L, 40L);
             assertThat(take(engine, (int) left)).isEqualTo(range(61 - (int) left, 60));
         }

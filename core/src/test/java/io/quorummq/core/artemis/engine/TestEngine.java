@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -382,8 +383,13 @@ public final class TestEngine implements AutoCloseable {
     /** Returns the counts after the queue's own thread has added the messages that were already confirmed. */
     QueueCounts counts(String queue) {
         var record = find(queue);
-        gate(record.name().address()).flushExecutor();
+        awaitExecutor(gate(record.name().address()));
         return broker().counts(record);
+    }
+
+    /** Waits for the queue's pending tasks. {@code flushExecutor()} waits neither for the first to start nor for the last to end. */
+    static void awaitExecutor(Queue queue) {
+        now(CompletableFuture.runAsync(() -> {}, queue.getExecutor()));
     }
 
     public MessageId sendTo(String queue, String body, Duration delay) {

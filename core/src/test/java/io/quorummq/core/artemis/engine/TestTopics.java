@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -95,9 +94,8 @@ record TestTopics(TestEngine engine) {
     /** Returns the bodies of the messages that wait to be pushed. */
     List<String> pendingBodies(Subscription subscription) throws Exception {
         var queue = engine.engine().server().locateQueue("quorummq.push." + subscription.id());
-        // A browser does not see messages that the queue's executor has not added yet, and flushExecutor() returns
-        // immediately if that task has not started.
-        now(CompletableFuture.supplyAsync(() -> true, queue.getExecutor()));
+        // A browser does not see messages that the queue's executor has not added yet.
+        TestEngine.awaitExecutor(queue);
         var texts = new ArrayList<String>();
         try (var messages = queue.browserIterator()) {
             messages.forEachRemaining(

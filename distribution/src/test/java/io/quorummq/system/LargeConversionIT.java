@@ -327,8 +327,8 @@ final class LargeConversionIT {
 
     @ParameterizedTest
     @CsvSource({
-        "<a>, x, 16000000, </a>",
-        "<a>, 中, 11000000, </a>",
+        "<a>, x, 26000000, </a>",
+        "<a>, 中, 16000000, </a>",
         "<a b=\", x, 16000000, \"/>",
         "<a b=\", 中, 11000000, \"/>",
         "<a><![CDATA[, x, 16000000, ]]></a>",
@@ -347,6 +347,21 @@ final class LargeConversionIT {
                     .receive(PATIENCE_MILLIS);
 
             assertThat(document.equals(message.getBody(String.class))).isTrue();
+        }
+    }
+
+    @Test
+    void xpathSubscriberGetsADocumentThatIsTooLargeToEvaluate() throws Exception {
+        var document = "<a>" + "x".repeat(30_000_000) + "</a>";
+        try (var connection = Client.COMPRESSING_CORE.connect()) {
+            var session = connection.createSession();
+            var topic = session.createTopic(name);
+            var subscriber = session.createConsumer(topic, "XPATH '/a'");
+
+            session.createProducer(topic).send(session.createTextMessage(document));
+
+            assertThat(document.equals(subscriber.receive(PATIENCE_MILLIS).getBody(String.class)))
+                    .isTrue();
         }
     }
 

@@ -467,7 +467,7 @@ final class EngineServer extends TenantSessionServer {
     }
 
     private static @Nullable Divert linear(@Nullable Divert divert) {
-        FilterCorrector.applyTo(divert == null ? null : divert.getFilter());
+        FilterCorrector.applyToRoute(divert == null ? null : divert.getFilter());
         return divert;
     }
 

@@ -118,13 +118,13 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
 
     @Override
     public void addConsumer(Consumer consumer) throws Exception {
-        FilterCorrector.applyTo(consumer.getFilter());
+        FilterCorrector.applyToConsumer(consumer, this);
         super.addConsumer(consumer);
     }
 
     @Override
     public void setFilter(@Nullable Filter filter) {
-        FilterCorrector.applyTo(filter);
+        FilterCorrector.applyToRoute(filter);
         super.setFilter(filter);
         // Artemis stores the configuration, and leaves the old filter in it.
         queueConfiguration.setFilterString(filter == null ? null : filter.getFilterString());

@@ -222,13 +222,13 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public void addConsumer(Consumer consumer) throws Exception {
-        FilterCorrector.applyTo(consumer.getFilter());
+        FilterCorrector.applyToConsumer(consumer, this);
         super.addConsumer(consumer);
     }
 
     @Override
     public void setFilter(@Nullable Filter filter) {
-        FilterCorrector.applyTo(filter);
+        FilterCorrector.applyToRoute(filter);
         super.setFilter(filter);
         // Artemis stores the configuration, and leaves the old filter in it.
         queueConfiguration.setFilterString(filter == null ? null : filter.getFilterString());

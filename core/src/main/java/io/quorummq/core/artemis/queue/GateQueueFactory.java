@@ -45,7 +45,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
 
     @Override
     public Queue createQueueWith(QueueConfiguration config, PagingManager pagingManager, Filter filter) {
-        FilterCorrector.applyTo(filter);
+        FilterCorrector.applyToRoute(filter);
         if (Boolean.TRUE.equals(config.isLastValue()) || hasLastValueKey(config)) {
             return lastValueQueue(config, filter, getPageSubscription(config, pagingManager, filter));
         }

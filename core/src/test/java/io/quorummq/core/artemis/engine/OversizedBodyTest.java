@@ -89,7 +89,7 @@ final class OversizedBodyTest {
     void sizeThatIsDeclaredAsAStringIsNotAllocatedForASelectorOrAConversion() throws Exception {
         try (var connection = engine.core();
                 var session = connection.createSession()) {
-            var huge = session.createTextMessage("<a/>");
+            var huge = session.createTextMessage("<b/>");
             huge.setStringProperty("_AMQ_LARGE_COMPRESSED", "true");
             huge.setStringProperty("_AMQ_LARGE_SIZE", String.valueOf(Integer.MAX_VALUE - 8));
             send(session, huge, session.createTextMessage("<a>next</a>"), session.createTextMessage("last"));

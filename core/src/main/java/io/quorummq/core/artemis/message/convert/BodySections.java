@@ -66,6 +66,16 @@ public final class BodySections {
         }
     }
 
+    /** Returns the body sections and the footer without decoding them. */
+    static byte[] encoded(AMQPMessage message) {
+        return read(message, encoded -> {
+            skipHead(encoded);
+            var bytes = new byte[encoded.remaining()];
+            encoded.get(bytes);
+            return bytes;
+        });
+    }
+
     private static List<Section> afterHead(ReadableBuffer encoded, boolean withFooter) {
         skipHead(encoded);
         return decoded(encoded, withFooter);

@@ -88,19 +88,24 @@ final class LargeAmqpBody {
         return body.parts.isEmpty() ? Optional.empty() : Optional.of(body);
     }
 
+    /** Reads sections up to the content of a string body, and returns its size. Returns 0 for any other body. */
+    static long skipToText(AMQPMessage message, DataInputStream in) throws IOException {
+        var body = new LargeAmqpBody(message);
+        var metadata = new AmqpValueReader(in);
+        var section = body.readDescriptor(in);
+        while (section >= HEADER && section != DATA && section != SEQUENCE && section != VALUE) {
+            metadata.skip(in.readByte());
+            section = body.readDescriptor(in);
+        }
+        var type = in.readByte();
+        var isText = section == VALUE && (type == EncodingCodes.STR8 || type == EncodingCodes.STR32);
+        return isText ? body.number(in, AmqpValueReader.sizeWidth(type)) : 0;
+    }
+
     private boolean scanSection(DataInputStream in, AmqpValueReader values, AmqpValueReader metadata)
             throws IOException {
         var start = position;
-        if (number(in, 1) != EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
-            return false;
-        }
-        var section = switch ((byte) number(in, 1)) {
-            case EncodingCodes.SMALLULONG -> number(in, 1);
-            case EncodingCodes.ULONG -> number(in, Long.BYTES);
-            case EncodingCodes.SYM8 -> sectionNamed(in, number(in, 1));
-            case EncodingCodes.SYM32 -> sectionNamed(in, number(in, Integer.BYTES));
-            default -> -1;
-        };
+        var section = readDescriptor(in);
         if (section < HEADER) {
             return false;
         }
@@ -113,6 +118,19 @@ final class LargeAmqpBody {
             footer = whole;
         }
         return !isBody || addPart(section, whole, new Range(contentStart, position - contentStart, type));
+    }
+
+    private long readDescriptor(DataInputStream in) throws IOException {
+        if (number(in, 1) != EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
+            return -1;
+        }
+        return switch ((byte) number(in, 1)) {
+            case EncodingCodes.SMALLULONG -> number(in, 1);
+            case EncodingCodes.ULONG -> number(in, Long.BYTES);
+            case EncodingCodes.SYM8 -> sectionNamed(in, number(in, 1));
+            case EncodingCodes.SYM32 -> sectionNamed(in, number(in, Integer.BYTES));
+            default -> -1;
+        };
     }
 
     private int sectionNamed(DataInputStream in, long length) throws IOException {

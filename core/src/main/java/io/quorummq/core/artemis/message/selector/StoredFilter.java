@@ -53,7 +53,7 @@ public final class StoredFilter implements Filter {
         var isDeep = SelectorDepthLimit.isTooDeep(text.toString());
         var parsing = new FutureTask<>(() -> {
             var filter = FilterImpl.createFilter(text);
-            FilterCorrector.applyTo(filter);
+            FilterCorrector.applyToRoute(filter);
             return filter;
         });
         if (isDeep) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.selector;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
@@ -140,10 +141,57 @@ final class XPathSelectorTest {
                 .isFalse();
     }
 
-    private static boolean matches(String expression, String body) throws Exception {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            XPATH '/r'                       | true  | false
+            NOT XPATH '/r'                   | true  | false
+            (XPATH '/r') = FALSE             | true  | false
+            NOT (XPATH '/r' OR XPATH '/s')   | true  | false
+            XPATH '/r' AND color IS NOT NULL | false | false
+            XPATH '/r' OR color IS NULL      | true  | true
+            """)
+    void bodyBeyondALimitIsRoutedButNotSelected(String selector, boolean isRouted, boolean isSelected)
+            throws Exception {
+        var message = text("<r>".repeat(501) + "</r>".repeat(501));
+        var filter = FilterImpl.createFilter(selector);
+
+        FilterCorrector.applyToRoute(filter);
+        assertThat(filter.match(message)).isEqualTo(isRouted);
+        FilterCorrector.applyTo(filter);
+        assertThat(filter.match(message)).isEqualTo(isSelected);
+    }
+
+    @Test
+    void defaultAttributesCountTowardTheMemoryLimit() {
+        var body = "<!DOCTYPE r [<!ATTLIST a b CDATA '" + "x".repeat(1_000) + "'>]><r>" + "<a/>".repeat(1_000) + "</r>";
+
+        assertThatThrownBy(() -> new LimitedXmlParser(1 << 20, depth -> 1).parse(new StringReader(body)))
+                .isInstanceOf(LimitedXmlParser.TooLargeException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/r[count(text()) = 1][text() = 'a&bc']",
+                "id('k')[namespace-uri() = 'urn:p'][local-name() = 'e']",
+                "/r[count(@*) = 1][@n = 1]/namespace::p",
+                "/r/processing-instruction('go')[. = 'on']"
+            })
+    void treeHasEveryKindOfNode(String expression) throws Exception {
+        var body = "<!DOCTYPE r [<!ATTLIST p:e i ID #IMPLIED>]>"
+                + "<r xmlns:p='urn:p' n='1'>a&amp;<![CDATA[b]]><!-- -->c<p:e i='k'/><?go on?></r>";
+
+        assertThat(matches(expression, body)).isTrue();
+    }
+
+    private static Message text(String body) {
         var message = new CoreMessage().initBuffer(body.length()).setType(Message.TEXT_TYPE);
         message.getBodyBuffer().writeNullableSimpleString(SimpleString.of(body));
+        return message;
+    }
+
+    private static boolean matches(String expression, String body) throws Exception {
         return FilterImpl.createFilter("XPATH '" + expression.replace("'", "''") + "'")
-                .match(message);
+                .match(text(body));
     }
 }

@@ -475,7 +475,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     }
 
     private static @Nullable Divert linear(@Nullable Divert divert) {
-        FilterCorrector.applyTo(divert == null ? null : divert.getFilter());
+        FilterCorrector.applyToRoute(divert == null ? null : divert.getFilter());
         return divert;
     }
 

@@ -247,6 +247,23 @@ tests:
     promql_expr_test:
       - {expr: 'panel(Queues)', eval_time: 1m, exp_samples: [{labels: '{}', value: 7}]}
 
+  - name: a new leader has dropped a message before its first scrape, and a busy queue is never balanced
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_messages_dropped_total{job="quorummq", instance="n1", expected="false", reason="unroutable"}', values: 1x20}
+      - {series: 'quorummq_messages_dropped_total{job="quorummq", instance="n1", expected="true", reason="purged"}', values: 0+5x20}
+      - {series: 'quorummq_unbalanced_queues{job="quorummq", instance="n1", state="changing"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: QuorumMQUnexpectedDrops
+        exp_alerts:
+          - exp_labels: {job: quorummq, reason: unroutable, severity: critical}
+            exp_annotations:
+              summary: Confirmed messages were dropped as unroutable
+              description: Search the logs of the leaders for the reason to find the queue or address.
+      - {eval_time: 20m, alertname: QuorumMQUnexpectedDrops, exp_alerts: []}
+      - {eval_time: 20m, alertname: QuorumMQMessagesMissing, exp_alerts: []}
+
   - name: a queue has unreadable messages, and a tenant whose queues are not scraped has unreadable filters
     interval: 1m
     input_series:

@@ -277,6 +277,22 @@ groups:
         annotations:
           summary: 'Messages in {{ $labels.queue }} are being dead-lettered'
           description: 'Fix the cause, then redrive the messages with "quorummq queue redrive".'
+      - alert: QuorumMQUnexpectedDrops
+        # The second part covers a new leader, whose first sample can already be above zero.
+        expr: >-
+          sum by (job, reason) (increase(quorummq_messages_dropped_total{expected="false"}[15m])) > 0
+          or sum by (job, reason) (quorummq_messages_dropped_total{expected="false"} unless quorummq_messages_dropped_total offset 15m) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'Confirmed messages were dropped as {{ $labels.reason }}'
+          description: 'Search the logs of the leaders for the reason to find the queue or address.'
+      - alert: QuorumMQMessagesMissing
+        expr: sum by (job) (quorummq_unbalanced_queues{state="missing"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} queues hold fewer messages than their balance requires'
+          description: 'See the logs of the leaders for a queue, and report the output of "quorummq queue show" as a bug.'
       - alert: QuorumMQMessagesExpire
         expr: sum by (job, queue) (increase(quorummq_queue_expired_total[15m])) > 0
         for: 1m

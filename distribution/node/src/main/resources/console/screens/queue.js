@@ -6,6 +6,7 @@ import { Answered, Heading } from "../parts/blocks.js";
 import { AddressSettings } from "../parts/settings.js";
 import { useQuery } from "../query.js";
 import { Attributes } from "../queue/attributes.js";
+import { Balance } from "../queue/balance.js";
 import { QueueButtons } from "../queue/buttons.js";
 import { Consumers } from "../queue/consumers.js";
 import { Messages } from "../queue/messages.js";
@@ -17,6 +18,7 @@ const Settings = ({ queue }) => html`<${AddressSettings} address=${queue.address
 const TABS = [
   { id: "activity", title: "Activity", view: Consumers },
   { id: "messages", title: "Messages", view: Messages },
+  { id: "balance", title: "Balance", view: Balance },
   { id: "attributes", title: "Attributes", view: Attributes },
   { id: "settings", title: "Address settings", view: Settings, needsAddress: true },
   { id: "trace", title: "Trace", view: Trace, needsCmq: true },
@@ -43,7 +45,7 @@ function Found({ queue, timeMillis, parameters }) {
 }
 
 export function Queue({ parameters }) {
-  const query = useQuery("DescribeQueues", { queueName: parameters.name });
+  const query = useQuery("DescribeQueues", { queueName: parameters.name, withBalance: 1 });
   const shown = ({ queueList: [queue], timeMillis }) =>
     queue
       ? html`<${Found} queue=${queue} timeMillis=${timeMillis} parameters=${parameters} />`

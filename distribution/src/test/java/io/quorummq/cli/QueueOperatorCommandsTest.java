@@ -112,6 +112,10 @@ final class QueueOperatorCommandsTest {
                 .containsPattern("activeMsgNum +2");
         shell.out("queue clear com.acme.orders");
         awaitBodies("com.acme.orders");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(shell.out("queue show com.acme.orders"))
+                        .containsPattern("balance.entered +3\\Rbalance.purged +3 purged .*\\Rbalance.held +0\\R$"));
+        assertThat(shell.out("queue show com.acme.orders --json")).contains("\"reason\":\"purged\"");
         shell.out("queue delete com.acme.orders");
         assertThat(shell.runExpecting(1, "queue show com.acme.orders").err())
                 .contains("queue is not existed", "com.acme.orders");

@@ -14,6 +14,7 @@ import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.localcluster.ClusterBalance;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.system.TestCluster;
@@ -266,6 +267,12 @@ final class ModelCluster implements AutoCloseable {
             sum += node.metric("quorummq_delayed_messages");
         }
         return (long) sum;
+    }
+
+    void verifyBalance() throws Exception {
+        assertThat(new ClusterBalance(cluster).violations())
+                .as("messages that are unaccounted for")
+                .isEmpty();
     }
 
     void keepLogs(Path target) throws IOException {

@@ -54,6 +54,7 @@ final class RoundRun implements AutoCloseable {
         inParallel("the end", member -> member.run().verifyEmpty());
         if (failures.isEmpty()) {
             verifyInternalQueuesAreEmpty();
+            cluster.verifyBalance();
         }
         return failures;
     }
@@ -72,6 +73,9 @@ final class RoundRun implements AutoCloseable {
     }
 
     private void disrupt(Disruption disruption, int step) throws Exception {
+        if (failures.isEmpty()) {
+            cluster.verifyBalance(); // A new leader starts a new balance.
+        }
         switch (disruption) {
             case NONE -> {}
             case CRASH -> cluster.crash();

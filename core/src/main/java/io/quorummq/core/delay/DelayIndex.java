@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class DelayIndex {
     private final Map<Bucket, BucketContent> buckets = new HashMap<>();
     private final Map<Long, Long> byQueue = new HashMap<>();
+    private final Map<Long, Long> found = new HashMap<>();
     private long total;
 
     /** Records a new message in the bucket for the given queues and due time. */
     public synchronized void add(Bucket bucket, Collection<Long> queues, long due) {
-        count(bucket, queues, due);
+        increment(bucket, queues, due);
         recordRemaining(bucket, due);
     }
 
@@ -32,6 +33,11 @@ public final class DelayIndex {
      * also call {@link #recordRemaining}.
      */
     public synchronized void count(Bucket bucket, Collection<Long> queues, long due) {
+        increment(bucket, queues, due);
+        queues.forEach(queue -> addFound(queue, 1));
+    }
+
+    private void increment(Bucket bucket, Collection<Long> queues, long due) {
         var content = buckets.computeIfAbsent(bucket, empty -> new BucketContent());
         content.messages++;
         total++;
@@ -47,6 +53,7 @@ public final class DelayIndex {
     public synchronized void remove(Bucket bucket, Collection<Long> queues) {
         var content = buckets.get(bucket);
         if (content == null) {
+            queues.forEach(queue -> addFound(queue, 1));
             return;
         }
         if (content.messages > 0) {
@@ -55,7 +62,9 @@ public final class DelayIndex {
         }
         for (var queue : queues) {
             var tally = content.tallies.get(queue);
-            if (tally != null) {
+            if (tally == null) {
+                addFound(queue, 1);
+            } else {
                 subtract(queue, 1);
                 if (--tally.messages == 0) {
                     content.tallies.remove(queue);
@@ -69,7 +78,10 @@ public final class DelayIndex {
         var content = buckets.remove(bucket);
         if (content != null) {
             total -= content.messages;
-            content.tallies.forEach((queue, tally) -> subtract(queue, tally.messages));
+            content.tallies.forEach((queue, tally) -> {
+                subtract(queue, tally.messages);
+                addFound(queue, -tally.messages);
+            });
         }
     }
 
@@ -185,6 +197,20 @@ public final class DelayIndex {
                 .filter(content -> content.firstDue >= from && content.firstDue < until)
                 .mapToLong(content -> content.messages)
                 .sum();
+    }
+
+    /** Returns how many messages of a queue were in the buckets without having been {@linkplain #add added}. */
+    public synchronized long found(long queue) {
+        return found.getOrDefault(queue, 0L);
+    }
+
+    /** Forgets the {@link #found} count of a deleted queue. */
+    public synchronized void forgetFound(long queue) {
+        found.remove(queue);
+    }
+
+    private void addFound(long queue, long messages) {
+        found.merge(queue, messages, Long::sum);
     }
 
     private void subtract(long queue, long messages) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.management;
 
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.queue.QueueBalance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,11 @@ public interface Inventory {
     /** Returns those of the {@link #queues} that have exactly this name. A tenant's name can stand for two queues. */
     default List<QueueSummary> queuesNamed(String name) {
         return queues().stream().filter(queue -> queue.name().equals(name)).toList();
+    }
+
+    /** Returns the balance of one of the {@link #queues}, unless its stored messages are still being counted. */
+    default Optional<QueueBalance> balance(String queue) {
+        return Optional.empty();
     }
 
     /** Returns the topics ordered by name. */

@@ -2,7 +2,9 @@
 package io.quorummq.core.management;
 
 import io.quorummq.core.message.NameRules;
+import io.quorummq.core.queue.QueueBalance;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -38,6 +40,11 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
                                 queue.delivery(),
                                 queue.retention()))
                 .toList();
+    }
+
+    @Override
+    public Optional<QueueBalance> balance(String queue) {
+        return all.balance(queue);
     }
 
     @Override

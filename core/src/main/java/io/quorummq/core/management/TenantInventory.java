@@ -5,8 +5,10 @@ import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
 import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.Inventory.TopicSummary;
+import io.quorummq.core.queue.QueueBalance;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,6 +45,11 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
                 queue.counts(),
                 queue.delivery(),
                 queue.retention());
+    }
+
+    @Override
+    public Optional<QueueBalance> balance(String queue) {
+        return byAddress.balance(tenant.addressOf(queue)).or(() -> byAddress.balance(queue));
     }
 
     @Override

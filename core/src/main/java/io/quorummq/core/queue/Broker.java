@@ -261,4 +261,14 @@ public interface Broker {
     default SendPolicies policies() {
         return SendPolicies.NONE;
     }
+
+    /** Returns the number of messages of all tenants that were dropped for the reason since this broker started. */
+    default long dropped(MessageEnd reason) {
+        return 0;
+    }
+
+    /** Returns the queues of all tenants whose balance does not add up at this moment. */
+    default List<Imbalance> imbalances() {
+        return List.of();
+    }
 }

@@ -5,6 +5,7 @@ import io.quorummq.config.InstallationDirectory;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.core.thread.Poller;
+import io.quorummq.localcluster.ClusterBalance;
 import io.quorummq.localcluster.ClusterFailure;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.FaultPrerequisite;
@@ -173,6 +174,7 @@ public final class TortureRun {
         var ground = new ClusterUnderTest(cluster, workloads, settings, this::print, nanoTime);
         ResourceBaseline baseline;
         boolean isWhole;
+        var areValid = true;
         try (workloads) {
             workloads.createForAllShards();
             if (settings.spread()) {
@@ -192,14 +194,16 @@ public final class TortureRun {
                 print("draining");
                 awaitForwarded(ground, workloads);
                 workloads.inParallel(TenantWorkload::drain);
+                areValid &= isBalanced(cluster);
                 restart(cluster, workloads);
                 awaitForwarded(ground, workloads);
+                areValid &= isBalanced(cluster);
                 workloads
                         .spreadTenant()
                         .ifPresent(tenant -> print(tenant.forwarding().summary()));
             }
         }
-        var areValid = true;
+
         for (var workload : workloads.all()) {
             areValid &= workload.check(isWhole);
         }
@@ -291,6 +295,15 @@ public final class TortureRun {
         return settings.time().isZero()
                 ? rounds < settings.rounds()
                 : nanoTime.getAsLong() - begun < settings.time().toNanos();
+    }
+
+    private boolean isBalanced(LocalCluster cluster) throws Exception {
+        var violations = new ClusterBalance(cluster).violations();
+        print(
+                violations.isEmpty()
+                        ? "the balances of all queues add up"
+                        : "FAILED: messages are unaccounted for: " + violations);
+        return violations.isEmpty();
     }
 
     private boolean areReplicasEqual(LocalCluster cluster) throws Exception {

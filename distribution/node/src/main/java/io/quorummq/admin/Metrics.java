@@ -54,6 +54,7 @@ public final class Metrics implements AutoCloseable {
         beforeScrape(new PerShardMeters(shards, labels -> new LimitMeters(registry, labels))::refresh);
         beforeScrape(new PerShardMeters(shards, labels -> new OutboxMeters(registry, labels))::refresh);
         beforeScrape(new PerShardMeters(shards, labels -> new UnreadableItemMeters(registry, labels))::refresh);
+        beforeScrape(new PerShardMeters(shards, labels -> new BalanceMeters(registry, labels))::refresh);
         defaultQueues = QueueMetrics.ofTenant(ofDefaultTenant, shards, TenantName.DEFAULT, "");
         allQueues = new PerShardMeters(
                 shards,

@@ -46,6 +46,22 @@ record NamedQueueClient(CmqClient client, String name) {
                 .map(ResponseRow::members);
     }
 
+    /** Returns the queue's balance, unless the node is of an earlier version, denies it, or is still counting. */
+    Optional<ResponseRow> balance() {
+        try {
+            return PagedListAction.QUEUES.all(client, Map.of("queueName", name, "withBalance", "1")).stream()
+                    .map(queue -> queue.object("balance"))
+                    .filter(balance -> !balance.isEmpty())
+                    .map(ResponseRow::new)
+                    .findFirst();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof CmqErrorResponseException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     void set(Map<String, String> changes) {
         var timeout = QueueAttribute.ACK_TIMEOUT.parameter();
         if (!changes.keySet().equals(Set.of(timeout))) {

@@ -10,6 +10,9 @@ import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
 import io.quorummq.cli.output.Terminal;
+import io.quorummq.cmqclient.ResponseRow;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,14 +90,19 @@ public final class QueueCommand implements Runnable {
     @Command(
             name = "show",
             mixinStandardHelpOptions = true,
-            description = "Show a queue's attributes and counts, and when its next delayed message is due.")
+            description =
+                    "Show a queue's attributes and counts, where its messages went, and when its next delayed message is due.")
     int show(
             @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
             @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
-            var description = new NamedQueueClient(client, queue).describe();
+            var named = new NamedQueueClient(client, queue);
+            var description = named.describe();
+            var balance = named.balance();
             if (json) {
-                JsonPrinter.print(out, description.members());
+                var members = new LinkedHashMap<>(description.members());
+                balance.ifPresent(found -> members.put("balance", found.members()));
+                JsonPrinter.print(out, members);
             } else {
                 var members = AttributePrinter.shownOn(commands.terminal(), description.members());
                 members.remove("unlimited");
@@ -102,8 +110,24 @@ public final class QueueCommand implements Runnable {
                 description
                         .nextDelayed()
                         .ifPresent(due -> out.println("next delayed message " + commands.until(due) + ", at " + due));
+                balance.ifPresent(found -> printBalance(out, found));
             }
         });
+    }
+
+    private static void printBalance(PrintWriter out, ResponseRow balance) {
+        var lines = new LinkedHashMap<String, Object>();
+        lines.put("balance.initial", balance.number("initial") + " when the leader started");
+        lines.put("balance.entered", balance.number("entered"));
+        balance.rows("left")
+                .forEach(end -> lines.put(
+                        "balance." + Terminal.printable(end.text("reason")),
+                        end.number("count") + " " + end.text("description")));
+        lines.put("balance.held", balance.number("held"));
+        if (balance.number("difference") != 0) {
+            lines.put("balance.difference", balance.number("difference") + " changing state or unaccounted for");
+        }
+        AttributePrinter.print(out, lines, name -> false);
     }
 
     @Command(

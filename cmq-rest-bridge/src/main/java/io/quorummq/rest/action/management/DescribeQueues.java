@@ -7,6 +7,7 @@ import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueStatistics;
 import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.queue.QueueBalance;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.ListMerger;
@@ -52,8 +53,12 @@ public final class DescribeQueues implements Action {
         }
         var shard = queues.visibleShard();
         var configured = ListRequest.configuredNames(params, inventory);
+        var withBalance = params.flag("withBalance").orElse(0) == 1;
         return listing.response("queueList", page, queue -> {
                     var members = members(queue);
+                    if (withBalance) {
+                        inventory.balance(queue.name()).ifPresent(balance -> members.put("balance", members(balance)));
+                    }
                     configured.ifPresent(names -> members.flag("configured", isAmong(names, queue.definition())));
                     return shard.isPresent() ? members.put("shard", shard.get()) : members;
                 })
@@ -148,6 +153,24 @@ public final class DescribeQueues implements Action {
                 .put("ackTimeoutSeconds", delivery.ackTimeoutSeconds())
                 .put("stuckConsumers", delivery.stuckConsumers())
                 .put("unacknowledgedSinceMillis", delivery.unacknowledgedSince());
+    }
+
+    private static Map<String, Object> members(QueueBalance balance) {
+        var left = balance.left().entrySet().stream()
+                .map(end -> new ResponseBuilder()
+                        .put("reason", end.getKey().label())
+                        .put("description", end.getKey().description())
+                        .flag("dropped", end.getKey().isDrop())
+                        .put("count", end.getValue())
+                        .map())
+                .toList();
+        return new ResponseBuilder()
+                .put("initial", balance.initial())
+                .put("entered", balance.entered())
+                .put("left", left)
+                .put("held", balance.held())
+                .put("difference", balance.missing())
+                .map();
     }
 
     @Override

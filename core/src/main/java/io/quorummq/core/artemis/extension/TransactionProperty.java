@@ -6,6 +6,7 @@ public enum TransactionProperty {
     TARGET_QUEUES,
     OPEN_TRANSACTION,
     PAGED_ADDRESSES,
+    HAS_ROUTED_COPY,
     XA_TENANT,
     SPLIT_BRANCH,
     IS_STORED,

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.queue.balance.BalancedQueue;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.delay.DelayDestinations;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -52,11 +54,12 @@ public final class DelayTargets implements DelayDestinations {
         for (var part : context.parts()) {
             part.postponed(tx, queue, ref);
         }
+        RemovalReasons.statePostponed(ref);
     }
 
     private record Target(GateQueue gate) implements Destination {
         @Override
-        public Queue queue() {
+        public BalancedQueue queue() {
             return gate;
         }
 

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.balance.Drops;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.lease.LeaseLimits;
+import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.tenant.TenantName;
@@ -29,7 +30,7 @@ public final class EngineContext {
     private final MemoryBudget budget;
     private final FeatureLevel level;
     private final UnreadableItems unreadableItems;
-    private final Drops drops = new Drops();
+    private final Drops drops = new Drops(() -> part(TraceEngine.class), System::nanoTime);
     private List<EnginePart> parts = List.of();
     private volatile boolean serving;
     private volatile boolean isPaused;

@@ -3,7 +3,11 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.queue.balance.BalancedQueue;
+import io.quorummq.core.artemis.queue.balance.MessageLedger;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
+import io.quorummq.core.queue.MessageEnd;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.filter.Filter;
@@ -12,13 +16,18 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.QueueFactory;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.collections.NodeStoreFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Extends Artemis' last-value queue with the operator's pause, a quarantine, and selectors that run in linear time. */
-final class EngineLastValueQueue extends LastValueQueue implements PausableQueue, QuarantiningQueue, ReadAheadOverhead {
+final class EngineLastValueQueue extends LastValueQueue
+        implements PausableQueue, QuarantiningQueue, BalancedQueue, ReadAheadOverhead {
     private final Quarantine quarantine;
+    private final MessageLedger ledger;
     private final boolean isPausedByEngine;
     private volatile boolean isPausedByOperator;
 
@@ -43,6 +52,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
                 factory);
         this.isPausedByEngine = context.pauses(configuration);
         this.quarantine = new Quarantine(this, server, context);
+        this.ledger = new MessageLedger(this, context.drops());
     }
 
     @Override
@@ -51,7 +61,13 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     }
 
     @Override
+    public MessageLedger ledger() {
+        return ledger;
+    }
+
+    @Override
     public synchronized void addTail(MessageReference ref, boolean direct) {
+        ledger.arrived(ref);
         if (!quarantine.holdIfUnreadable(ref)) {
             super.addTail(ref, direct);
         }
@@ -66,6 +82,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
 
     @Override
     public synchronized void reload(MessageReference ref) {
+        ledger.found(1);
         if (!quarantine.holdIfUnreadable(ref)) {
             super.reload(ref);
         }
@@ -86,7 +103,8 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
         // Artemis would fail at an unreadable message that is still on its page.
         var readable = new PredicateMessageFilter(
                 message -> quarantine.isReadable(message) && (filter == null || filter.match(message)));
-        return super.deleteMatchingReferences(flushLimit, readable, reason)
+        return RemovalReasons.during(
+                        MessageEnd.PURGED, () -> super.deleteMatchingReferences(flushLimit, readable, reason))
                 + (filter == null ? discarded.get() + quarantine.discardAll() : 0);
     }
 
@@ -109,6 +127,40 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     @Override
     public long getMessageCount() {
         return super.getMessageCount() + quarantine.unpaged();
+    }
+
+    @Override
+    public long heldCount() {
+        return getMessageCount() + getDeliveringCount();
+    }
+
+    @Override
+    public void acknowledge(
+            @Nullable Transaction tx,
+            MessageReference ref,
+            AckReason reason,
+            @Nullable ServerConsumer consumer,
+            boolean delivering)
+            throws Exception {
+        ledger.acknowledging(tx, ref, reason, consumer, delivering);
+        super.acknowledge(tx, ref, reason, consumer, delivering);
+    }
+
+    @Override
+    public void reacknowledge(Transaction tx, MessageReference ref) throws Exception {
+        super.reacknowledge(tx, ref);
+        ledger.left(MessageEnd.ACKNOWLEDGED, 1, tx);
+    }
+
+    @Override
+    public synchronized @Nullable MessageReference removeWithSuppliedID(
+            String brokerId, long id, NodeStoreFactory<MessageReference> ids) {
+        return RemovalReasons.stateRemovedAtSource(super.removeWithSuppliedID(brokerId, id, ids));
+    }
+
+    @Override
+    public boolean deleteReference(long id) throws Exception {
+        return RemovalReasons.during(MessageEnd.PURGED, () -> super.deleteReference(id));
     }
 
     @Override
@@ -149,4 +201,10 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     /** Does nothing; see {@link GateQueue#deleteQueue()}. */
     @Override
     public void deleteQueue() {}
+
+    @Override
+    public void deleteQueue(boolean removeConsumers) throws Exception {
+        ledger.queueDeleted();
+        super.deleteQueue(removeConsumers);
+    }
 }

@@ -4,6 +4,9 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
+import io.quorummq.core.artemis.queue.balance.BalancedQueue;
+import io.quorummq.core.artemis.queue.balance.MessageLedger;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterSource;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
@@ -22,6 +25,7 @@ import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.storage.paging.ExpiryCandidates;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.visibility.Lease;
@@ -58,7 +62,12 @@ import org.jspecify.annotations.Nullable;
  * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
 public final class GateQueue extends QueueImpl
-        implements TraceableQueue, DeadLetterSource, ReadAheadOverhead, PausableQueue, QuarantiningQueue {
+        implements TraceableQueue,
+                DeadLetterSource,
+                ReadAheadOverhead,
+                PausableQueue,
+                QuarantiningQueue,
+                BalancedQueue {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
     private final GateQueueRegistry registry;
@@ -74,6 +83,7 @@ public final class GateQueue extends QueueImpl
     private final QueueTrace trace;
     private final OrderedGroups groups;
     private final Quarantine quarantine;
+    private final MessageLedger ledger;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
     private final MessageTransit transit = new MessageTransit();
@@ -106,6 +116,7 @@ public final class GateQueue extends QueueImpl
         this.server = server;
         this.isPausedByEngine = context.pauses(configuration);
         this.quarantine = new Quarantine(this, server, context);
+        this.ledger = new MessageLedger(this, context.drops());
         this.registry = context.queues();
         this.rules = context.rulesAt(getAddress());
         this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
@@ -164,6 +175,11 @@ public final class GateQueue extends QueueImpl
     @Override
     public Quarantine quarantine() {
         return quarantine;
+    }
+
+    @Override
+    public MessageLedger ledger() {
+        return ledger;
     }
 
     public VisibilityGate gate() {
@@ -274,6 +290,7 @@ public final class GateQueue extends QueueImpl
 
     @Override
     public void addTail(MessageReference ref, boolean direct) {
+        ledger.arrived(ref);
         // Direct delivery bypasses the message list, which is where groups are ordered.
         if (isDurable() || ref.isPaged()) {
             super.addTail(ref, direct && !groups.isOn());
@@ -329,6 +346,7 @@ public final class GateQueue extends QueueImpl
     /** Restores a message from the journal. Called for each such message when the engine starts. */
     @Override
     public synchronized void reload(MessageReference ref) {
+        ledger.found(1);
         if (quarantine.holdIfUnreadable(ref)) {
             return;
         }
@@ -405,6 +423,7 @@ public final class GateQueue extends QueueImpl
             return;
         }
         var leaving = trace.removalEvent(ref, reason, consumer);
+        ledger.acknowledging(tx, ref, reason, consumer, delivering);
         // The order matters: a crash between the two steps leaves only an orphaned lease record, which is dropped on
         // load.
         super.acknowledge(tx, ref, reason, consumer, delivering);
@@ -421,6 +440,7 @@ public final class GateQueue extends QueueImpl
     @Override
     public void reacknowledge(Transaction tx, MessageReference ref) throws Exception {
         super.reacknowledge(tx, ref);
+        ledger.left(MessageEnd.ACKNOWLEDGED, 1, tx);
         leases.reacknowledged(tx, ref);
     }
 
@@ -567,7 +587,7 @@ public final class GateQueue extends QueueImpl
             String brokerId, long id, NodeStoreFactory<MessageReference> ids) {
         var ref = super.removeWithSuppliedID(brokerId, id, ids);
         hidden.acknowledgedAtSource(brokerId, id, ref != null);
-        return ref;
+        return RemovalReasons.stateRemovedAtSource(ref);
     }
 
     /**
@@ -577,7 +597,7 @@ public final class GateQueue extends QueueImpl
     public boolean deleteReference(long id) throws Exception {
         return quarantine.discard(id)
                 || purger.deleteHiddenMessage(id)
-                || super.deleteReference(id)
+                || RemovalReasons.during(MessageEnd.PURGED, () -> super.deleteReference(id))
                 || hidden.deleteInBucket(id);
     }
 
@@ -597,6 +617,14 @@ public final class GateQueue extends QueueImpl
         var mark = transit.mark();
         var count = countInPlace();
         return count <= 0 && transit.hasMovedSince(mark) ? 1 : count;
+    }
+
+    @Override
+    public long heldCount() {
+        // Without pages, the superclass also counts the delayed messages.
+        return countInPlace()
+                + purger.heldCount(super.getDeliveringCount())
+                - (pageSubscription == null ? hidden.delayed() : 0);
     }
 
     private long countInPlace() {
@@ -634,6 +662,7 @@ public final class GateQueue extends QueueImpl
     @Override
     public void deleteQueue(boolean removeConsumers) throws Exception {
         closed = true;
+        ledger.queueDeleted();
         receiver.close();
         purger.deleteWatermark();
         super.deleteQueue(removeConsumers);

@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.delay.TimingWheel;
+import io.quorummq.core.queue.MessageEnd;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -114,7 +115,8 @@ public final class GateQueueFactory extends QueueFactoryImpl {
         super.queueRemoved(queue);
         if (queue instanceof GateQueue gate) {
             context.queues().remove(gate);
-            context.part(DelayEngine.class).forget(gate.getID());
+            var delayed = context.part(DelayEngine.class).forget(gate.getID());
+            gate.ledger().left(MessageEnd.QUEUE_DELETED, delayed, null);
         }
         context.part(CatalogLists.class).changed(queue);
     }

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.trace.TraceStage;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -155,6 +157,7 @@ public final class MessageEvictor {
         if (target.isPresent()) {
             return deadLetters.move(queue, ref, target.get(), "too old", false);
         }
+        RemovalReasons.state(ref, MessageEnd.RETENTION);
         queue.acknowledge(null, ref, AckReason.EXPIRED, null, false);
         return true;
     }

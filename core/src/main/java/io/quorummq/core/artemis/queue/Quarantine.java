@@ -5,8 +5,10 @@ import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.message.unreadable.MessageRecords;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.UnreadableKind;
 import java.util.List;
 import java.util.NavigableMap;
@@ -173,6 +175,7 @@ public final class Quarantine {
             if (replacement != null) {
                 append(replacement, tx);
             }
+            RemovalReasons.state(entry.get().ref(), replacement == null ? MessageEnd.PURGED : MessageEnd.MOVED);
             // For a killed message, a last-value queue would read the properties.
             var isReplaced = replacement != null || queue instanceof EngineLastValueQueue;
             queue.acknowledge(tx, entry.get().ref(), isReplaced ? AckReason.REPLACED : AckReason.KILLED, null, false);

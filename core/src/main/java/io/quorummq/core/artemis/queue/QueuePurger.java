@@ -4,8 +4,10 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
 import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
+import io.quorummq.core.queue.MessageEnd;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -99,6 +101,10 @@ final class QueuePurger {
      * @return the number of deleted messages
      */
     int delete(@Nullable Filter filter, AckReason reason, Deletion waiting) throws Exception {
+        return RemovalReasons.during(MessageEnd.PURGED, () -> deleteEverywhere(filter, reason, waiting));
+    }
+
+    private int deleteEverywhere(@Nullable Filter filter, AckReason reason, Deletion waiting) throws Exception {
         if (filter == null) {
             // Prevents messages that are released in the meantime from being moved to a bucket.
             markAllCleared();
@@ -143,7 +149,7 @@ final class QueuePurger {
             if (count > 0) {
                 delays.awaitMoves();
             }
-            delays.forget(queue.getID());
+            queue.ledger().left(MessageEnd.PURGED, delays.forget(queue.getID()), null);
         }
         return Math.toIntExact(Math.min(count, Integer.MAX_VALUE));
     }
@@ -202,18 +208,17 @@ final class QueuePurger {
 
     /** Deletes the matching delayed messages in memory. Artemis applies a mirror's acknowledgements to paged ones. */
     void deleteDelayed(Predicate<Message> matching) throws Exception {
-        delete(
-                queue.table()
-                        .takeAll(ref -> ref.getScheduledDeliveryTime() > 0
-                                && !ref.isPaged()
-                                && matching.test(ref.getMessage())),
-                AckReason.KILLED);
+        var taken = queue.table()
+                .takeAll(
+                        ref -> ref.getScheduledDeliveryTime() > 0 && !ref.isPaged() && matching.test(ref.getMessage()));
+        RemovalReasons.during(MessageEnd.REMOVED_AT_SOURCE, () -> delete(taken, AckReason.KILLED));
     }
 
     /** Deletes a message that has become due if the source of a mirror has removed it, and returns whether it did. */
     boolean deleteIfRemovedAtSource(MessageReference ref) throws Exception {
         var isRemoved = !ref.isPaged() && delays.mirroredAcks().contains(queue.getID(), ref.getMessage());
         if (isRemoved) {
+            RemovalReasons.state(ref, MessageEnd.REMOVED_AT_SOURCE);
             queue.acknowledge(null, ref, AckReason.KILLED, null, false);
         }
         return isRemoved;
@@ -223,6 +228,7 @@ final class QueuePurger {
     boolean deleteHiddenMessage(long id) throws Exception {
         var hidden = queue.table().takeMessage(id);
         if (hidden.isPresent()) {
+            RemovalReasons.state(hidden.get(), MessageEnd.PURGED);
             queue.acknowledge(null, hidden.get(), AckReason.KILLED, null, false);
         }
         return hidden.isPresent();
@@ -245,8 +251,12 @@ final class QueuePurger {
         }
         try {
             if (!isDeletedWithItsPage(ref)) {
+                RemovalReasons.state(ref, MessageEnd.PURGED);
                 queue.acknowledge(null, ref, AckReason.KILLED, null, delivering);
             } else {
+                if (queue.isClosed()) {
+                    queue.ledger().left(MessageEnd.QUEUE_DELETED, 1, null);
+                }
                 queue.groups().finish(ref);
                 if (delivering) {
                     queue.decDelivering(ref);

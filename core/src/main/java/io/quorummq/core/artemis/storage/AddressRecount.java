@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.storage.paging.PageRecordReader;
 import io.quorummq.core.artemis.storage.paging.PageSummary;
+import io.quorummq.core.artemis.storage.paging.PagingObserver;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -192,6 +193,9 @@ final class AddressRecount {
         private void add(int messages, long bytes) {
             try {
                 subscription.getCounter().increment(null, messages, bytes);
+                if (subscription.getQueue() instanceof PagingObserver observer) {
+                    observer.foundOnPages(messages);
+                }
             } catch (Exception e) {
                 throw new IllegalStateException(
                         "failed to update the count of paged messages, which stores nothing", e);

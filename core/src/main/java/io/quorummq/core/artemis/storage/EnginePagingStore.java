@@ -2,14 +2,17 @@
 package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.RoutedCopy;
 import io.quorummq.core.artemis.storage.paging.HeldPagedMessages;
 import io.quorummq.core.artemis.storage.paging.LazyMessageList;
 import io.quorummq.core.artemis.storage.paging.PageContent;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PageSummary;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
+import io.quorummq.core.artemis.storage.paging.PagingObserver;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -30,6 +33,7 @@ import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreFactoryNIO;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreImpl;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RouteContextList;
 import org.apache.activemq.artemis.core.settings.HierarchicalRepository;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
@@ -139,7 +143,10 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
         if (tx != null) {
             PageCounterOrder.updateCountersFirst(tx);
         }
-        var credits = super.page(message, tx, queues, paged -> prepare(paged, tx, decorator), useFlowControl);
+        var credits = super.page(message, tx, queues, paged -> prepare(paged, tx, queues, decorator), useFlowControl);
+        if (credits < 0) {
+            markCopy(tx, queues);
+        }
         if (!message.isLargeMessage()) {
             // Artemis would also drop the message for the other addresses that match, which are not full.
             message.setDropped(false);
@@ -154,10 +161,36 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
      * Decorates the message and registers it as a paged send. Artemis calls this only for a message that it is about to
      * page.
      */
-    private Message prepare(Message message, @Nullable Transaction tx, @Nullable Function<Message, Message> decorator) {
+    private Message prepare(
+            Message message,
+            @Nullable Transaction tx,
+            RouteContextList targets,
+            @Nullable Function<Message, Message> decorator) {
         var paged = decorator == null ? message : decorator.apply(message);
         pagedSends.add(paged.getMessageID(), tx, getStorageManager().getContext());
+        markCopy(tx, targets);
+        reportPaged(paged, tx, targets.getDurableQueues());
+        reportPaged(paged, tx, targets.getNonDurableQueues());
         return paged;
+    }
+
+    /** An event for a mirror is not a copy, although it is routed in the transaction of an acknowledgement. */
+    private static void markCopy(@Nullable Transaction tx, RouteContextList targets) {
+        var durable = targets.getDurableQueues();
+        var isCopy = durable.isEmpty()
+                ? !targets.getNonDurableQueues().isEmpty()
+                : !durable.get(0).isMirrorController();
+        if (tx != null && isCopy) {
+            RoutedCopy.mark(tx);
+        }
+    }
+
+    private static void reportPaged(Message message, @Nullable Transaction tx, List<Queue> targets) {
+        for (var queue : targets) {
+            if (queue instanceof PagingObserver observer) {
+                observer.paged(message.getMessageID(), tx);
+            }
+        }
     }
 
     @Override

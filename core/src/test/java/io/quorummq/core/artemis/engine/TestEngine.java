@@ -21,6 +21,7 @@ import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.BalanceCheck;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
@@ -559,6 +560,17 @@ public final class TestEngine implements AutoCloseable {
     }
 
     private void stop() {
+        try {
+            if (engine.isActive()) {
+                BalanceCheck.verify(engine.broker());
+            }
+        } finally {
+            stopUnchecked();
+        }
+    }
+
+    /** Stops the engine without checking its balance, for a test that loses messages on purpose. */
+    public void stopUnchecked() {
         engine.close();
         if (storage instanceof AutoCloseable closeable) {
             try {

@@ -87,7 +87,8 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
 
     private HalfMessageQueue queueOf(GateQueue queue) {
         var halfMessages = queues.computeIfAbsent(
-                queue.getID(), id -> new HalfMessageQueue(server, queue, policy, memory, context.clock(), managers));
+                queue.getID(),
+                id -> new HalfMessageQueue(server, queue, policy, memory, context.clock(), context.drops(), managers));
         if (isClosed) {
             halfMessages.endPolls(new BrokerClosedException());
         }

@@ -7,6 +7,7 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.balance.Drops;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
@@ -19,6 +20,7 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.HalfMessages.Query;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
@@ -62,6 +64,7 @@ final class HalfMessageQueue implements HalfMessages {
     private final SendPolicy policy;
     private final HalfMessageMemory memory;
     private final InstantSource clock;
+    private final Drops drops;
     private final Predicate<String> managers;
     private final HalfMessageJournal journal;
     private final CheckBackSchedule checkBacks = new CheckBackSchedule(() -> attribute(QueueAttribute.MAX_QUERY_COUNT));
@@ -82,12 +85,14 @@ final class HalfMessageQueue implements HalfMessages {
             SendPolicy policy,
             HalfMessageMemory memory,
             InstantSource clock,
+            Drops drops,
             Predicate<String> managers) {
         this.server = server;
         this.queue = queue;
         this.policy = policy;
         this.memory = memory;
         this.clock = clock;
+        this.drops = drops;
         this.managers = managers;
         this.journal = new HalfMessageJournal(server.getStorageManager());
     }
@@ -330,7 +335,7 @@ final class HalfMessageQueue implements HalfMessages {
                     abandoned.size(),
                     abandoned.get(0).id,
                     abandoned.get(0).sender.account());
-            abandoned.forEach(this::rollBack);
+            abandoned.forEach(half -> rollBack(half, MessageEnd.HALF_UNRESOLVED));
         }
     }
 
@@ -384,13 +389,18 @@ final class HalfMessageQueue implements HalfMessages {
         BackgroundTasks.logFailure(asked, "check-backs to " + replies.getName());
     }
 
-    private void rollBack(HalfMessage half) {
-        BackgroundTasks.logFailure(decide(half, false), "rollback of half message " + half.id);
+    private void rollBack(HalfMessage half, MessageEnd end) {
+        var dropped = decide(half, false)
+                .thenRun(() -> drops.record(end, queue.getAddress(), queue, journal.decode(half), null));
+        BackgroundTasks.logFailure(dropped, "rollback of half message " + half.id);
     }
 
     /** Rolls back all undecided messages because the queue was deleted. */
     synchronized void delete() {
-        byId.values().stream().filter(half -> half.decision == null).toList().forEach(this::rollBack);
+        byId.values().stream()
+                .filter(half -> half.decision == null)
+                .toList()
+                .forEach(half -> rollBack(half, MessageEnd.QUEUE_DELETED));
     }
 
     /** Fails all pending and future polls for check-backs. */

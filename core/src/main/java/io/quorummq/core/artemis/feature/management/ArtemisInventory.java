@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
+import io.quorummq.core.artemis.queue.BalanceAuditor;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
@@ -16,6 +17,7 @@ import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.Inventory.TopicSummary;
 import io.quorummq.core.management.QueueStatistics;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueBalance;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicBroker;
@@ -102,6 +104,11 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 queue.getMessagesExpired(),
                 queue instanceof GateQueue gate ? gate.evictor().deadLettered() : queue.getMessagesKilled(),
                 isCounting);
+    }
+
+    @Override
+    public Optional<QueueBalance> balance(String queue) {
+        return operator.queuesNamed(queue).findFirst().flatMap(found -> BalanceAuditor.balanceOf(found, context));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
@@ -20,6 +21,7 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.SendPolicies;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.trace.TraceStage;
 import java.time.InstantSource;
@@ -98,6 +100,7 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPoli
                                     TraceStage.DELETED,
                                     (target == null ? "discarded" : "moved to " + target.name()) + " by " + user);
                 }
+                RemovalReasons.state(ref, target == null ? MessageEnd.PURGED : MessageEnd.MOVED);
                 source.acknowledge(tx, ref, AckReason.KILLED, null, false);
             }
             if (areUnread && source instanceof GateQueue gate) {

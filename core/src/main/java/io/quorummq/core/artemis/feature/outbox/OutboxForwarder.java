@@ -2,8 +2,10 @@
 package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.OutboxName;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.memory.ConversionMemory;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
@@ -101,7 +103,7 @@ final class OutboxForwarder {
                 flushes.stream().flatMap(flush -> flush.choose(refs).stream()).toList();
         if (!discarded.isEmpty() || refs.stream().anyMatch(ref -> forwarded.contains(ref.getMessageID()))) {
             // The sequence number stays, because the owner may have stored a batch with it.
-            acknowledge(sequence(), discarded, this::forward);
+            acknowledge(sequence(), discarded, MessageEnd.PURGED, this::forward);
         } else {
             send(shard, refs.subList(0, Math.min(messagesMax, refs.size())));
         }
@@ -150,17 +152,18 @@ final class OutboxForwarder {
         var ids = receipt.sequence() == sequence() ? receipt.ids() : List.<Long>of();
         var next = Math.max(receipt.sequence() + 1, server.getStorageManager().generateID());
         if (ids.isEmpty()) {
-            acknowledge(next, ids, this::backOff);
+            acknowledge(next, ids, MessageEnd.ACKNOWLEDGED, this::backOff);
             return;
         }
         retryDelay = RETRY_MIN;
         messagesMax = receipt.obstacle().isEmpty() ? OutboxConsumer.MESSAGES_MAX : 2 * ids.size();
-        acknowledge(next, ids, this::forward);
+        acknowledge(next, ids, MessageEnd.ACKNOWLEDGED, this::forward);
     }
 
     /** Removes the forwarded messages and stores the next sequence number atomically, and continues once that is durable. */
-    private void acknowledge(long next, List<Long> ids, Runnable then) {
-        var forwarded = new HashSet<>(alreadyForwarded());
+    private void acknowledge(long next, List<Long> ids, MessageEnd end, Runnable then) {
+        var earlier = Set.copyOf(alreadyForwarded());
+        var forwarded = new HashSet<>(earlier);
         forwarded.addAll(ids);
         try (var operation = new StorageOperation(server)) {
             var tx = new TransactionImpl(server.getStorageManager());
@@ -168,6 +171,7 @@ final class OutboxForwarder {
             for (var ref : consumer.getDeliveringMessages()) {
                 if (forwarded.remove(ref.getMessageID())) {
                     acknowledged.add(ref.getMessageID());
+                    RemovalReasons.state(ref, earlier.contains(ref.getMessageID()) ? MessageEnd.ACKNOWLEDGED : end);
                     queue.acknowledge(tx, ref, AckReason.NORMAL, null, true);
                 }
             }

@@ -4,9 +4,11 @@ package io.quorummq.core.artemis.feature.push;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.trace.TraceStage;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -61,6 +63,7 @@ final class FailedPushHandler {
             return deadLetters.moveLeasedAsConfigured(queue, ref, settings, reason) ? Outcome.KEPT : Outcome.STAYS;
         }
         queue.trace().announceRemoval(ref, TraceStage.DELETED, reason);
+        RemovalReasons.state(ref, MessageEnd.PUSH_FAILED);
         queue.acknowledge(null, ref, AckReason.KILLED, null, false);
         warn(queue, reason);
         return Outcome.LOST;

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.ReceivedMessageReader;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
@@ -20,6 +21,7 @@ import io.quorummq.core.push.PushListener;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
 import io.quorummq.core.queue.BrokerClosedException;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.Subscription;
@@ -235,6 +237,7 @@ final class LeasedPushQueue implements PushQueue {
     public CompletionStage<Void> delete(PushMessage message) {
         return settle(message.handle(), ref -> {
             gate.trace().announceRemoval(ref, TraceStage.PUSHED, "");
+            RemovalReasons.state(ref, MessageEnd.ACKNOWLEDGED);
             gate.acknowledge(null, ref, AckReason.NORMAL, null, false);
         });
     }

@@ -5,6 +5,7 @@ import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Poller;
@@ -181,6 +182,7 @@ final class RemoteReplies {
                     cause instanceof ActiveMQNonExistentQueueException || cause instanceof ShardUnavailableException;
             LOG.atLevel(!isExpected && warnings.allows() ? Level.WARN : Level.DEBUG)
                     .log("Dropped a message for temporary queue {} of another shard: {}", address, cause.getMessage());
+            context.engine().drops().add(MessageEnd.REPLY_FAILED, address, 1);
             // The next send then looks for the queue again, and fails if it is gone.
             places.computeIfPresent(
                     address.toString(),

@@ -112,10 +112,12 @@ final class RewindOperation {
         if (changes.isEmpty()) {
             return;
         }
+        var replayed = changes.stream().mapToInt(change -> change.messages).sum();
+        queue.ledger().entered(replayed, tx);
         cursor.getCounter()
                 .increment(
                         tx,
-                        changes.stream().mapToInt(change -> change.messages).sum(),
+                        replayed,
                         changes.stream().mapToLong(change -> change.bytes).sum());
         if (isStored) {
             tx.setContainsPersistent();

@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.topic.ArtemisTopics;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.queue.BalanceAuditor;
 import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -51,7 +52,9 @@ import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
+import io.quorummq.core.queue.Imbalance;
 import io.quorummq.core.queue.LeaseControl;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.OutboxFlushResult;
 import io.quorummq.core.queue.OutboxStatus;
@@ -86,6 +89,7 @@ public final class ArtemisBroker implements Broker {
     private final ActiveMQServer server;
     private final DuplicateSendHandler repeatedSends;
     private final EngineContext context;
+    private final BalanceAuditor auditor;
     private final CallerPermissions permissions;
     private final QueueLookup lookup;
     private final DestinationNames names;
@@ -115,6 +119,7 @@ public final class ArtemisBroker implements Broker {
         this.server = server;
         this.repeatedSends = repeatedSends;
         this.context = context;
+        this.auditor = new BalanceAuditor(server, context);
         this.traces = context.part(TraceEngine.class);
         this.permissions = new CallerPermissions(server, security);
         this.spellings = context.part(QueueAliases.class);
@@ -419,6 +424,16 @@ public final class ArtemisBroker implements Broker {
     @Override
     public List<UnreadableStatus> unreadableItems() {
         return context.unreadableItems().status();
+    }
+
+    @Override
+    public long dropped(MessageEnd reason) {
+        return context.drops().count(reason);
+    }
+
+    @Override
+    public List<Imbalance> imbalances() {
+        return auditor.imbalances();
     }
 
     @Override

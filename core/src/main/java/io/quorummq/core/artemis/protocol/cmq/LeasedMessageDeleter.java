@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.cmq;
 
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.queue.lease.UnreadMessageRemover;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.visibility.Lease;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,7 +18,9 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes leased messages (received through the CMQ API and hidden for their visibility timeout) by the receipt handle
@@ -75,7 +79,7 @@ final class LeasedMessageDeleter {
         try (var operation = new StorageOperation(server)) {
             var tx = leased.size() == 1 ? null : new TransactionImpl(server.getStorageManager());
             for (var ref : leased) {
-                queue.acknowledge(tx, ref, AckReason.NORMAL, null, false);
+                acknowledge(queue, tx, ref);
             }
             if (tx != null) {
                 tx.commit();
@@ -87,7 +91,11 @@ final class LeasedMessageDeleter {
     }
 
     private CompletableFuture<Boolean> deleteUnread(Queue queue, VisibilityGate gate, Lease lease) {
-        return new UnreadMessageRemover(server, queue, gate)
-                .remove(lease, ref -> queue.acknowledge(null, ref, AckReason.NORMAL, null, false));
+        return new UnreadMessageRemover(server, queue, gate).remove(lease, ref -> acknowledge(queue, null, ref));
+    }
+
+    private static void acknowledge(Queue queue, @Nullable Transaction tx, MessageReference ref) throws Exception {
+        RemovalReasons.state(ref, MessageEnd.ACKNOWLEDGED);
+        queue.acknowledge(tx, ref, AckReason.NORMAL, null, false);
     }
 }

@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.queue.MessageEnd;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,8 +130,10 @@ final class RetainedMessages {
         synchronized (lockOf(queue)) {
             try {
                 server.getStorageManager().clearContext();
-                queue.deleteMatchingReferences(
-                        new PredicateMessageFilter(message -> message.getMessageID() < newest.id()));
+                RemovalReasons.during(
+                        MessageEnd.REPLACED,
+                        () -> queue.deleteMatchingReferences(
+                                new PredicateMessageFilter(message -> message.getMessageID() < newest.id())));
                 if (isEmpty(newest.message())) {
                     queue.deleteMatchingReferences(
                             new PredicateMessageFilter(message -> message.getMessageID() == newest.id()));

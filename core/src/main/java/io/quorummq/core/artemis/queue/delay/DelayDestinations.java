@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
+import io.quorummq.core.artemis.queue.balance.BalancedQueue;
 import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,7 +33,7 @@ public interface DelayDestinations {
     /** A queue that delayed messages are destined for. */
     interface Destination {
         /** Returns the queue that receives the message when it is due. */
-        Queue queue();
+        BalancedQueue queue();
 
         /** Returns whether the queue is full and would drop a message delivered now. */
         boolean drops();

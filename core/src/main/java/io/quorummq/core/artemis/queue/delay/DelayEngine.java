@@ -86,6 +86,11 @@ public final class DelayEngine implements EnginePart {
         return index.count(queueId);
     }
 
+    /** Returns the number of a queue's messages that were found by counting the buckets, as after a start. */
+    public long found(long queueId) {
+        return index.found(queueId);
+    }
+
     /** Returns the approximate due time of the queue's first message in a bucket, in milliseconds since the epoch. */
     public OptionalLong firstDue(long queueId) {
         return index.firstDueOf(queueId);
@@ -117,9 +122,17 @@ public final class DelayEngine implements EnginePart {
         return scheduler.hasCounted();
     }
 
-    /** Removes the messages of a purged or deleted queue from the index, and deletes them in the background. */
-    public void forget(long queueId) {
-        var held = index.clear(queueId);
+    /** Removes the messages of a purged or deleted queue from the index, returns their number, and deletes them later. */
+    public long forget(long queueId) {
+        long count;
+        List<Bucket> held;
+        synchronized (index) {
+            count = index.count(queueId);
+            held = index.clear(queueId);
+        }
+        if (destinations.find(queueId).isEmpty()) {
+            index.forgetFound(queueId);
+        }
         var sweep = new BucketSearchJob(of(held), planner, this::mustBeSwept, this::settle, Long.MAX_VALUE);
         BackgroundTasks.whenDone(sweep.found(), (swept, failure) -> {
             // Recount, because messages sent during the purge were removed from the index along with the rest.
@@ -128,6 +141,7 @@ public final class DelayEngine implements EnginePart {
             }
         });
         scheduler.submit(sweep);
+        return count;
     }
 
     /** Returns whether no queue needs the message any more, or a mirror must learn that one of them does not. */

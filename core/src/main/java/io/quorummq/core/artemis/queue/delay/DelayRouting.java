@@ -42,6 +42,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
     private final DelayDestinations destinations;
     private final BucketRegistry buckets;
     private final DelayIndex index;
+    private final BucketAccounting accounting;
     private final DeliveryPlanner planner;
     private final long memoryBytes;
     private final InstantSource clock;
@@ -65,6 +66,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         this.destinations = destinations;
         this.buckets = buckets;
         this.index = index;
+        this.accounting = new BucketAccounting(index, destinations, planner);
         this.planner = planner;
         this.memoryBytes = memoryBytes;
         this.clock = clock;
@@ -210,7 +212,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
 
     private void arrived(BucketQueue bucket, DelayTicket ticket, Message message) {
         var wake = planner.wakeTime(ticket, message);
-        index.add(bucket.bucket(), planner.liveQueueIds(ticket), wake);
+        accounting.sent(bucket.bucket(), ticket, wake);
         if (wake - clock.millis() < URGENT_MILLIS) {
             onUrgent.run();
         }

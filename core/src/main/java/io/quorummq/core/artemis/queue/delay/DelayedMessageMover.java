@@ -10,11 +10,13 @@ import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.delay.TimingWheel;
 import io.quorummq.core.delay.TimingWheel.Bucket;
+import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -44,6 +46,7 @@ final class DelayedMessageMover {
     private final DelayDestinations destinations;
     private final BucketRegistry buckets;
     private final DelayIndex index;
+    private final BucketAccounting accounting;
     private final DelayMeter meter;
     private final DeliveryPlanner planner;
     private final InstantSource clock;
@@ -62,6 +65,7 @@ final class DelayedMessageMover {
         this.destinations = destinations;
         this.buckets = buckets;
         this.index = index;
+        this.accounting = new BucketAccounting(index, destinations, planner);
         this.meter = meter;
         this.planner = planner;
         this.clock = clock;
@@ -142,7 +146,7 @@ final class DelayedMessageMover {
         var stay = planner.liveQueueIds(ticket).stream()
                 .filter(id -> id != queueId)
                 .toList();
-        return new DeliveryPlan(List.of(), stay);
+        return new DeliveryPlan(List.of(), stay, Map.of(queueId, MessageEnd.PURGED));
     }
 
     private void settle(List<BucketEntry> messages, Function<BucketEntry, DeliveryPlan> decide, long now)
@@ -215,8 +219,7 @@ final class DelayedMessageMover {
     /** Acknowledges the message at the mirrors for each queue that will never get it. */
     private void mirrorRemovals(Message message, DelayTicket ticket, DeliveryPlan plan, Transaction tx) {
         var dropped = new HashSet<>(ticket.queues());
-        plan.stay().forEach(dropped::remove);
-        plan.deliver().forEach(destination -> dropped.remove(destination.queue().getID()));
+        dropped.removeAll(plan.keeping());
         dropped.stream()
                 .flatMap(id -> destinations.find(id).stream())
                 .map(destination -> MessageReference.Factory.createReference(message, destination.queue()))
@@ -229,11 +232,12 @@ final class DelayedMessageMover {
      */
     private void take(BucketEntry waiting, DeliveryPlan plan, Transaction tx) throws Exception {
         var ticket = waiting.ticket();
+        var message = waiting.ref().getMessage();
         waiting.bucket().acknowledge(tx, waiting.ref(), AckReason.NORMAL, null, false);
         tx.addOperation(new TransactionOperationAbstract() {
             @Override
             public void afterCommit(Transaction committed) {
-                index.remove(waiting.bucket().bucket(), planner.liveQueueIds(ticket));
+                accounting.taken(waiting.bucket().bucket(), ticket, message, plan);
                 if (!plan.stay().isEmpty()) {
                     meter.recordMove();
                 } else if (!plan.deliver().isEmpty()) {
@@ -261,6 +265,7 @@ final class DelayedMessageMover {
             copy.setScheduledDeliveryTime(ticket.due());
             MessageEncoding.update(copy);
         }
+        to.forEach(destination -> destination.queue().ledger().expectFromBucket(copy.getMessageID(), tx));
         destinations.setVisibleId(copy, copy.getMessageID(), ticket.shownId());
         route(copy, to.stream().map(Destination::queue).toList(), tx);
         to.forEach(destination -> destination.arriving(tx));
@@ -287,7 +292,7 @@ final class DelayedMessageMover {
         tx.addOperation(new TransactionOperationAbstract() {
             @Override
             public void afterCommit(Transaction committed) {
-                index.add(bucket, planner.liveQueueIds(ticket), due);
+                accounting.stored(bucket, ticket, due);
             }
 
             @Override

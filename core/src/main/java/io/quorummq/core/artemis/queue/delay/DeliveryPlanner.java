@@ -2,8 +2,13 @@
 package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.queue.delay.DelayDestinations.Destination;
+import io.quorummq.core.queue.MessageEnd;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import org.apache.activemq.artemis.api.core.Message;
 
@@ -30,8 +35,16 @@ final class DeliveryPlanner {
      *
      * @param deliver the queues to deliver it to
      * @param stay the ids of the queues for which it remains delayed
+     * @param ends why it ends for each of the other queues, by queue id
      */
-    record DeliveryPlan(List<Destination> deliver, List<Long> stay) {}
+    record DeliveryPlan(List<Destination> deliver, List<Long> stay, Map<Long, MessageEnd> ends) {
+        /** Returns the ids of the queues that still have the message afterward. */
+        Set<Long> keeping() {
+            var ids = new HashSet<>(stay);
+            deliver.forEach(destination -> ids.add(destination.queue().getID()));
+            return ids;
+        }
+    }
 
     /** Returns when the message must next be processed, or 0 (immediately) if no queue needs it any more. */
     long wakeTime(DelayTicket ticket, Message message) {
@@ -52,13 +65,15 @@ final class DeliveryPlanner {
     DeliveryPlan plan(long now, DelayTicket ticket, Message message) {
         var deliver = new ArrayList<Destination>();
         var stay = new ArrayList<Long>();
+        var ends = new HashMap<Long, MessageEnd>();
         for (var destination : live(ticket)) {
             if (isRemovedAtSource.test(destination.queue().getID(), message)) {
-                continue;
-            }
-            if (destination.expiresAt(message) <= now) {
+                ends.put(destination.queue().getID(), MessageEnd.REMOVED_AT_SOURCE);
+            } else if (destination.expiresAt(message) <= now) {
                 if (destination.keepsExpired()) {
                     deliver.add(destination);
+                } else {
+                    ends.put(destination.queue().getID(), MessageEnd.RETENTION);
                 }
             } else if (ticket.due() <= now) {
                 deliver.add(destination);
@@ -66,7 +81,7 @@ final class DeliveryPlanner {
                 stay.add(destination.queue().getID());
             }
         }
-        return new DeliveryPlan(deliver, stay);
+        return new DeliveryPlan(deliver, stay, ends);
     }
 
     private List<Destination> live(DelayTicket ticket) {

@@ -3,10 +3,12 @@ package io.quorummq.core.artemis.queue.trace;
 
 import io.quorummq.core.Accounts;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TracePage;
 import io.quorummq.core.trace.TraceQuery;
+import io.quorummq.core.trace.TraceStage;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -18,6 +20,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -150,6 +154,35 @@ public final class TraceEngine implements EnginePart, Traces {
         if (queue instanceof TraceableQueue traced) {
             traced.trace().announceRemoval(ref, null, "");
         }
+    }
+
+    /** Traces a message that ends outside a queue, for the queue that it was meant for or else for its topic. */
+    public void dropped(
+            MessageEnd reason, SimpleString address, @Nullable Queue queue, Message message, @Nullable Transaction tx) {
+        var trace = queue instanceof TraceableQueue traced ? traced.trace() : null;
+        if (trace == null ? !topics.isTraced(address) : !trace.isOn()) {
+            return;
+        }
+        var stage = reason == MessageEnd.RETENTION ? TraceStage.EXPIRED : TraceStage.DELETED;
+        var described = TraceRecorder.describe(message);
+        var event = trace == null
+                ? new TraceEvent(
+                        recorder.now(),
+                        stage,
+                        TraceDestination.topic(address.toString()),
+                        "",
+                        described,
+                        "",
+                        reason.description())
+                : trace.event(stage, described, "", reason.description());
+        var id = message.getMessageID();
+        recorder.whenDurable(
+                tx,
+                () -> {
+                    recorder.stored(id);
+                    recorder.record(event);
+                },
+                () -> {});
     }
 
     TraceRecorder recorder() {

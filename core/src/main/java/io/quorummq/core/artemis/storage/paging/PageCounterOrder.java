@@ -57,6 +57,9 @@ public final class PageCounterOrder {
             public void ackTx(Transaction tx, PagedReference ref, boolean fromDelivery) throws Exception {
                 updateCountersFirst(tx);
                 super.ackTx(tx, ref, fromDelivery);
+                if (!fromDelivery && getQueue() instanceof PagingObserver observer) {
+                    observer.acknowledgedByMirror(tx);
+                }
             }
         };
     }

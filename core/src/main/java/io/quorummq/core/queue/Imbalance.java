@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.queue;
+
+/** A queue whose balance does not add up. */
+public record Imbalance(String queue, QueueBalance balance, State state) {
+    /** The meaning of the difference. */
+    public enum State {
+        /** The numbers have changed recently, so messages may only be between two states. */
+        CHANGING,
+        MISSING,
+        SURPLUS
+    }
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.queue;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The messages of one queue since its leader started. The numbers are not read atomically, so they add up only while no
+ * message is changing state.
+ *
+ * @param initial the messages that the leader found in the queue
+ * @param entered the messages that were sent to the queue or replayed, including those that it dropped at once
+ * @param left the messages that have ended, without the reasons that have not occurred
+ */
+public record QueueBalance(long initial, long entered, Map<MessageEnd, Long> left, long held) {
+    public QueueBalance {
+        left = Collections.unmodifiableMap(new TreeMap<>(left));
+    }
+
+    /** Returns the number of messages that have neither left nor are held. It is negative if there are too many. */
+    public long missing() {
+        return initial
+                + entered
+                - left.values().stream().mapToLong(Long::longValue).sum()
+                - held;
+    }
+}

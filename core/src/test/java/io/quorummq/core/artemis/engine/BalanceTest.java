@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.queue.Imbalance;
+import io.quorummq.core.queue.MessageEnd;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueBalance;
+import jakarta.jms.Session;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The balance of a queue names every end of a message, and exposes code that drops one without a reason. */
+@Tag("slow")
+final class BalanceTest {
+    private final AtomicReference<Duration> skipped = new AtomicReference<>(Duration.ZERO);
+    private TestEngine engine;
+
+    @BeforeEach
+    void start(@TempDir Path home) {
+        engine = TestEngine.withClock(() -> Instant.now().plus(skipped.get()), home);
+        engine.create();
+    }
+
+    @AfterEach
+    void stop() {
+        engine.stopUnchecked();
+    }
+
+    @Test
+    void newLeaderFindsMessagesInTheJournalOnPagesAndInBuckets() throws Exception {
+        engine.send("journal");
+        engine.gate().getPagingStore().startPaging();
+        engine.send("page");
+        engine.sendTo("orders", "soon", Duration.ofMinutes(10));
+        engine.sendTo("orders", "later", Duration.ofMinutes(50));
+        awaitBalance(new QueueBalance(0, 4, Map.of(), 4));
+
+        engine.restart();
+        awaitBalance(new QueueBalance(4, 0, Map.of(), 4));
+
+        skip(Duration.ofMinutes(11));
+        engine.take("orders", 3);
+        engine.gate().deleteAllReferences();
+        awaitBalance(new QueueBalance(4, 0, Map.of(MessageEnd.ACKNOWLEDGED, 3L, MessageEnd.PURGED, 1L), 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyCommittedChangesCount(boolean isPaged) throws Exception {
+        if (isPaged) {
+            engine.gate().getPagingStore().startPaging();
+        }
+        try (var connection = engine.core()) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            var producer = session.createProducer(session.createQueue("orders"));
+            var consumer = session.createConsumer(session.createQueue("orders"));
+            producer.send(session.createMessage());
+            session.commit();
+
+            producer.send(session.createMessage());
+            assertThat(consumer.receive(20_000)).isNotNull();
+            awaitBalance(new QueueBalance(0, 1, Map.of(), 1));
+            session.rollback();
+
+            assertThat(consumer.receive(20_000)).isNotNull();
+            session.commit();
+            awaitBalance(new QueueBalance(0, 1, Map.of(MessageEnd.ACKNOWLEDGED, 1L), 0));
+        }
+    }
+
+    @Test
+    void movesAreNotDrops() throws Exception {
+        engine.create("ExpiryQueue", QueueAttributes.DEFAULT);
+        engine.gate().sendMessageToDeadLetterAddress(sendOne());
+        engine.gate().moveReference(sendOne(), SimpleString.of("DLQ"), null, false);
+        engine.gate().expireReference(sendOne());
+
+        awaitBalance(new QueueBalance(
+                0, 3, Map.of(MessageEnd.DEAD_LETTERED, 1L, MessageEnd.MOVED, 1L, MessageEnd.MOVED_ON_EXPIRY, 1L), 0));
+        assertThat(MessageEnd.values()).allMatch(end -> engine.broker().dropped(end) == 0);
+    }
+
+    @Test
+    void retentionAndDeletionCountTheMessagesInBucketsToo() throws Exception {
+        sendOne();
+        engine.sendTo("orders", "later", Duration.ofMinutes(10));
+        skip(Duration.ofDays(5));
+        awaitBalance(new QueueBalance(0, 2, Map.of(MessageEnd.RETENTION, 2L), 0));
+
+        sendOne();
+        engine.sendTo("orders", "later", Duration.ofMinutes(10));
+        engine.engine().server().destroyQueue(SimpleString.of("orders"));
+        await().until(() -> engine.broker().dropped(MessageEnd.QUEUE_DELETED) == 2);
+    }
+
+    @Test
+    void catchesMessageTakenFromTheListAndForgotten() {
+        sendOne();
+
+        engine.gate().take(ref -> true, 1, true);
+
+        assertOneIsMissing();
+    }
+
+    @Test
+    void catchesLeasedMessageThatNeverReturns() {
+        var id = sendOne();
+        engine.receive(1, Duration.ofSeconds(10));
+
+        engine.gate().table().takeMessage(id);
+
+        assertOneIsMissing();
+    }
+
+    @Test
+    void catchesMessageErasedFromItsPage() throws Exception {
+        engine.gate().pause();
+        engine.gate().getPagingStore().startPaging();
+        engine.send("lost");
+
+        var pages = engine.gate().getPageSubscription();
+        try (var unread = pages.iterator(true)) {
+            pages.ack(unread.next());
+        }
+
+        assertOneIsMissing();
+    }
+
+    @Test
+    void catchesMessageLostOnItsWayToADelayBucket() throws Exception {
+        var ref = engine.gate().removeReferenceWithID(sendOne());
+
+        RemovalReasons.statePostponed(ref);
+        engine.gate().acknowledge(null, ref, AckReason.NORMAL, null, false);
+
+        assertOneIsMissing();
+    }
+
+    @Test
+    void catchesDeadLetterThatNoQueueHasStored() throws Exception {
+        var ref = engine.gate().removeReferenceWithID(sendOne());
+        var tx = new TransactionImpl(engine.engine().server().getStorageManager());
+
+        engine.gate().acknowledge(tx, ref, AckReason.KILLED, null, false);
+        tx.commit();
+
+        awaitBalance(new QueueBalance(0, 1, Map.of(MessageEnd.UNEXPLAINED, 1L), 0));
+        assertThatThrownBy(() -> BalanceCheck.verify(engine.broker())).hasMessageContaining("without a stated reason");
+    }
+
+    @Test
+    void manualListsEveryEnd() throws Exception {
+        var page = Files.readString(Path.of("../docs/concepts/guarantees.md"));
+
+        assertThat(MessageEnd.values()).allMatch(end -> page.contains("| `" + end.label() + "` |"));
+    }
+
+    private long sendOne() {
+        engine.send("one");
+        return await().until(engine.gate()::peekFirstMessage, Objects::nonNull).getMessageID();
+    }
+
+    private void skip(Duration time) {
+        skipped.updateAndGet(time::plus);
+        engine.engine().catchUp();
+    }
+
+    private void awaitBalance(QueueBalance expected) {
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(engine.broker()
+                                .inventory(TestEngine.CREDENTIAL.secretId())
+                                .balance("orders"))
+                        .contains(expected));
+    }
+
+    private void assertOneIsMissing() {
+        awaitBalance(new QueueBalance(0, 1, Map.of(), 0));
+        assertThatThrownBy(() -> BalanceCheck.verify(engine.broker(), Duration.ofMillis(50)))
+                .hasMessageContaining("orders");
+        assertThat(engine.broker().imbalances()).map(Imbalance::state).containsExactly(Imbalance.State.CHANGING);
+
+        skip(Duration.ofMinutes(1));
+        assertThat(engine.broker().imbalances()).map(Imbalance::state).containsExactly(Imbalance.State.MISSING);
+    }
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { html } from "../lib/preact.js";
+import { badge, Card } from "../parts/blocks.js";
+import { figures, Table } from "../parts/table.js";
+
+const COLUMNS = [
+  { title: "Messages", cell: (row) => row.description },
+  { title: "Reason", cell: (row) => row.reason && badge(row.reason, row.dropped ? "warn" : "") },
+  figures("Count", (row) => row.count),
+];
+
+function rowsOf({ initial, entered, left, held, difference }) {
+  return [
+    { description: "held when the leader started", count: initial },
+    { description: "entered since then", count: entered },
+    ...left,
+    { description: "held now", count: held },
+    ...(difference ? [{ description: "changing state or unaccounted for", count: difference }] : []),
+  ];
+}
+
+/** Shows where the messages of a queue have gone since its leader started. */
+export function Balance({ queue }) {
+  const empty = "The leader is still counting the stored messages, or runs an earlier version.";
+  return html`
+    <${Card} title="Where the messages went">
+      <${Table} columns=${COLUMNS} rows=${queue.balance ? rowsOf(queue.balance) : []} empty=${empty} />
+    <//>`;
+}

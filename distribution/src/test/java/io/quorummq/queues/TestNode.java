@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
+import io.quorummq.core.queue.MessageEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -94,8 +95,8 @@ public final class TestNode implements AutoCloseable, InstantSource {
     }
 
     void restart(Runnable whileStopped) {
-        node.close();
-        whileStopped.run();
+        stop();
+whileStopped.run();
         node = startNode();
     }
 
@@ -155,7 +156,15 @@ public final class TestNode implements AutoCloseable, InstantSource {
 
     @Override
     public void close() {
-        node.close();
-        ports.close();
-    }
+        try (ports) { stop(); } }
+
+/** Checks that the node can account for every message, and stops it. */
+private void stop() {
+try (var stopping = node) {
+await().pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(stopping.brokers()).allSatisfy(broker -> {
+assertThat(broker.imbalances()).isEmpty();
+assertThat(broker.dropped(MessageEnd.UNEXPLAINED)).as("unexplained removals").isZero();
+}));
+}
+}
 }

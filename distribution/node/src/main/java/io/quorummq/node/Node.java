@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.quorummq.core.queue.Broker;
 import io.quorummq.admin.Health;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
@@ -127,7 +128,12 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Returns a description of what this node is waiting for while it is not ready. */
+    /** Returns the brokers of the shards that this node serves as their leader. */
+public List<Broker> brokers() {
+return assembly.shards().all().stream().flatMap(shard -> shard.serving().stream()).map(serving -> serving.broker().broker()).toList();
+}
+
+/** Returns a description of what this node is waiting for while it is not ready. */
     public String startState() {
         var shards = assembly.shards();
         return assembly.identity()

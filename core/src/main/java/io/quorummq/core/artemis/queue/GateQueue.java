@@ -440,7 +440,7 @@ public final class GateQueue extends QueueImpl
     @Override
     public void reacknowledge(Transaction tx, MessageReference ref) throws Exception {
         super.reacknowledge(tx, ref);
-        ledger.left(MessageEnd.ACKNOWLEDGED, 1, tx);
+        purger.countAtCommit(tx, ref);
         leases.reacknowledged(tx, ref);
     }
 

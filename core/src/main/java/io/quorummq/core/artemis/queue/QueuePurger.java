@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
 import io.quorummq.core.artemis.extension.UnreadableItems;
@@ -306,7 +307,30 @@ final class QueuePurger {
                 && queue.getPageSubscription().isAcked(paged.getPagedMessage());
     }
 
-    /** Deletes the cleared messages that consumers and open transactions hold. */
+    /**
+ * Counts the acknowledgement of a branch that was prepared before the start. If the message was cleared since, the
+ * pages no longer count it, and the commit must not subtract it again.
+ */
+void countAtCommit(Transaction prepared, MessageReference ref) {
+prepared.addOperation(new TransactionOperationAbstract() {
+private boolean wasCleared;
+
+@Override
+public void beforeCommit(Transaction tx) throws Exception {
+if (!wasCleared && watermark() > 0 && wasClearedBeforeStart(ref)) {
+wasCleared = true;
+queue.getPageSubscription().getCounter().increment(tx, 1, 0);
+}
+}
+
+@Override
+public void afterCommit(Transaction tx) {
+if (!wasCleared) { queue.ledger().left(MessageEnd.ACKNOWLEDGED, 1, null); }
+}
+});
+}
+
+/** Deletes the cleared messages that consumers and open transactions hold. */
     private int deleteReceived() throws Exception {
         beginSearch();
         try {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.queue.BalanceCheck;
 import io.quorummq.core.queue.Imbalance;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueAttributes;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.queue.MessageEnd;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +35,9 @@ final class PageCounterTest {
             var tx = new PausingTransaction(engine, "PageCursorTX", () -> awaitEndOfPaging(engine));
             try (var messages = queue.getPageSubscription().iterator(true)) {
                 while (messages.hasNext()) {
-                    queue.acknowledge(tx, messages.next(), AckReason.KILLED, null, false);
+                    var ref = messages.next();
+RemovalReasons.state(ref, MessageEnd.PURGED);
+queue.acknowledge(tx, ref, AckReason.KILLED, null, false);
                 }
             }
 

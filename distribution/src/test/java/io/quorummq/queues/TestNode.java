@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
-import io.quorummq.core.queue.MessageEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +14,7 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.localcluster.PortReservation;
 import io.quorummq.node.Node;
 import io.quorummq.system.ReservedPorts;
@@ -96,7 +96,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
 
     void restart(Runnable whileStopped) {
         stop();
-whileStopped.run();
+        whileStopped.run();
         node = startNode();
     }
 
@@ -156,15 +156,24 @@ whileStopped.run();
 
     @Override
     public void close() {
-        try (ports) { stop(); } }
+        try (ports) {
+            stop();
+        }
+    }
 
-/** Checks that the node can account for every message, and stops it. */
-private void stop() {
-try (var stopping = node) {
-await().pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(stopping.brokers()).allSatisfy(broker -> {
-assertThat(broker.imbalances()).isEmpty();
-assertThat(broker.dropped(MessageEnd.UNEXPLAINED)).as("unexplained removals").isZero();
-}));
-}
-}
+    /** Checks that the node can account for every message, and stops it. */
+    private void stop() {
+        try (var stopping = node) {
+            await().pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(stopping.brokers()).allSatisfy(broker -> {
+                        assertThat(broker.imbalances()).isEmpty();
+                        assertThat(broker.dropped(MessageEnd.UNEXPLAINED))
+                                .as("unexplained removals")
+                                .isZero();
+                    }));
+        }
+    }
 }

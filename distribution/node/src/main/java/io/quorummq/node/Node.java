@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import io.quorummq.core.queue.Broker;
 import io.quorummq.admin.Health;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
@@ -15,6 +14,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.queue.Broker;
 import io.quorummq.core.reflect.PrivateField;
 import io.quorummq.replication.ratis.RatisFields;
 import java.io.IOException;
@@ -129,11 +129,14 @@ public final class Node implements AutoCloseable {
     }
 
     /** Returns the brokers of the shards that this node serves as their leader. */
-public List<Broker> brokers() {
-return assembly.shards().all().stream().flatMap(shard -> shard.serving().stream()).map(serving -> serving.broker().broker()).toList();
-}
+    public List<Broker> brokers() {
+        return assembly.shards().all().stream()
+                .flatMap(shard -> shard.serving().stream())
+                .map(serving -> serving.broker().broker())
+                .toList();
+    }
 
-/** Returns a description of what this node is waiting for while it is not ready. */
+    /** Returns a description of what this node is waiting for while it is not ready. */
     public String startState() {
         var shards = assembly.shards();
         return assembly.identity()

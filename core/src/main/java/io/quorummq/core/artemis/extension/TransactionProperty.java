@@ -9,7 +9,7 @@ public enum TransactionProperty {
     HAS_ROUTED_COPY,
     XA_TENANT,
     SPLIT_BRANCH,
-    IS_STORED,
+    LAST_MOVE,
     HOP_COUNT,
     REMOTE_ACKS,
     IS_POSTPONED,

@@ -5,12 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.BalanceCheck;
 import io.quorummq.core.queue.Imbalance;
 import io.quorummq.core.queue.MessageEnd;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueBalance;
+import io.quorummq.core.trace.TraceCursor;
+import io.quorummq.core.trace.TraceDestination;
+import io.quorummq.core.trace.TraceEvent;
+import io.quorummq.core.trace.TraceQuery;
 import jakarta.jms.Session;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +122,26 @@ final class BalanceTest {
     }
 
     @Test
+    void dropOnArrivalIsCountedAndTraced() throws Exception {
+        engine.create("traced", enabled(QueueAttribute.TRACE, QueueAttributes.DEFAULT));
+        engine.gate("traced").setEnabled(false);
+
+        try (var connection = engine.core()) {
+            var session = connection.createSession();
+            session.createProducer(session.createQueue("traced")).send(session.createMessage());
+        }
+
+        await().until(() -> engine.broker().dropped(MessageEnd.DISABLED) == 1);
+        var query = new TraceQuery("", 0, Long.MAX_VALUE, 100, TraceCursor.FIRST);
+        var destination = new TraceDestination("traced", false);
+        await().untilAsserted(() -> assertThat(
+                        TestEngine.now(engine.broker().traces().find(destination, query))
+                                .events())
+                .map(TraceEvent::detail)
+                .contains("dropped by a disabled queue"));
+    }
+
+    @Test
     void catchesMessageTakenFromTheListAndForgotten() {
         sendOne();
 
@@ -202,5 +229,9 @@ final class BalanceTest {
 
         skip(Duration.ofMinutes(1));
         assertThat(engine.broker().imbalances()).map(Imbalance::state).containsExactly(Imbalance.State.MISSING);
+    }
+
+    private static QueueAttributes enabled(QueueAttribute flag, QueueAttributes attributes) {
+        return AttributeChanges.none().with(flag, 1).applyTo(attributes, Limits.DEFAULT);
     }
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.queue.MessageEnd;
-import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.queue.MessageEnd;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +36,8 @@ final class PageCounterTest {
             try (var messages = queue.getPageSubscription().iterator(true)) {
                 while (messages.hasNext()) {
                     var ref = messages.next();
-RemovalReasons.state(ref, MessageEnd.PURGED);
-queue.acknowledge(tx, ref, AckReason.KILLED, null, false);
+                    RemovalReasons.state(ref, MessageEnd.PURGED);
+                    queue.acknowledge(tx, ref, AckReason.KILLED, null, false);
                 }
             }
 

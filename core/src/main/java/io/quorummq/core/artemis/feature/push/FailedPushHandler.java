@@ -5,7 +5,8 @@ import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterMover;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.MessageEnd;
@@ -24,7 +25,7 @@ final class FailedPushHandler {
     private static final Logger LOG = LoggerFactory.getLogger(FailedPushHandler.class);
 
     private final ActiveMQServer server;
-    private final DeadLetterMover deadLetters;
+    private final DeadLetters deadLetters;
     private final TenantResolver owners;
     private final LogLimiter warnings;
     private long lost;
@@ -40,7 +41,7 @@ final class FailedPushHandler {
 
     FailedPushHandler(ActiveMQServer server, TenantResolver owners, InstantSource clock) {
         this.server = server;
-        this.deadLetters = new DeadLetterMover(server, clock);
+        this.deadLetters = DeadLetters.of(server);
         this.owners = owners;
         this.warnings = new LogLimiter(Duration.ofMinutes(1), clock);
     }
@@ -53,14 +54,11 @@ final class FailedPushHandler {
     Outcome deadLetterOrDiscard(GateQueue queue, MessageReference ref, Optional<QueueName> own, String reason)
             throws Exception {
         var target = own.map(QueueAddress::of)
-                .filter(name -> server.locateQueue(name) != null || owners.isRemote(name.toString()));
+                .filter(name -> server.locateQueue(name) != null || owners.isRemote(name.toString()))
+                .map(Target::queue)
+                .or(() -> deadLetters.targets().configured(queue));
         if (target.isPresent()) {
             return deadLetters.move(queue, ref, target.get(), reason, false) ? Outcome.KEPT : Outcome.STAYS;
-        }
-        var settings = server.getAddressSettingsRepository()
-                .getMatch(queue.getAddress().toString());
-        if (deadLetters.hasDeadLetterDestination(settings)) {
-            return deadLetters.moveLeasedAsConfigured(queue, ref, settings, reason) ? Outcome.KEPT : Outcome.STAYS;
         }
         queue.trace().announceRemoval(ref, TraceStage.DELETED, reason);
         RemovalReasons.state(ref, MessageEnd.PUSH_FAILED);

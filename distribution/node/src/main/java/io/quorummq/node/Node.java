@@ -14,6 +14,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.queue.Broker;
 import io.quorummq.core.reflect.PrivateField;
 import io.quorummq.replication.ratis.RatisFields;
 import java.io.IOException;
@@ -125,6 +126,14 @@ public final class Node implements AutoCloseable {
             each.queueClock().advance(time);
             each.serving().ifPresent(serving -> serving.broker().catchUp());
         }
+    }
+
+    /** Returns the brokers of the shards that this node serves as their leader. */
+    public List<Broker> brokers() {
+        return assembly.shards().all().stream()
+                .flatMap(shard -> shard.serving().stream())
+                .map(serving -> serving.broker().broker())
+                .toList();
     }
 
     /** Returns a description of what this node is waiting for while it is not ready. */

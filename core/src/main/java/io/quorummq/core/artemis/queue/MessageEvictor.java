@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.trace.TraceStage;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -157,6 +159,7 @@ public final class MessageEvictor {
         if (target.isPresent()) {
             return deadLetters.move(queue, ref, Target.queue(target.get()), "too old", false);
         }
+        RemovalReasons.state(ref, MessageEnd.RETENTION);
         queue.acknowledge(null, ref, AckReason.EXPIRED, null, false);
         return true;
     }

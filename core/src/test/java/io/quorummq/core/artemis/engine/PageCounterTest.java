@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.queue.MessageEnd;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +35,9 @@ final class PageCounterTest {
             var tx = new PausingTransaction(engine, "PageCursorTX", () -> awaitEndOfPaging(engine));
             try (var messages = queue.getPageSubscription().iterator(true)) {
                 while (messages.hasNext()) {
-                    queue.acknowledge(tx, messages.next(), AckReason.KILLED, null, false);
+                    var ref = messages.next();
+                    RemovalReasons.state(ref, MessageEnd.PURGED);
+                    queue.acknowledge(tx, ref, AckReason.KILLED, null, false);
                 }
             }
 

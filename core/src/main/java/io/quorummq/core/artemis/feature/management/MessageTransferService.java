@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
@@ -103,6 +104,7 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPoli
                                     TraceStage.DELETED,
                                     (target == null ? "discarded" : "moved to " + target.name()) + " by " + user);
                 }
+                RemovalReasons.state(ref, target == null ? MessageEnd.PURGED : MessageEnd.MOVED);
                 source.acknowledge(tx, ref, AckReason.KILLED, null, false);
             }
             if (areUnread && source instanceof GateQueue gate) {

@@ -2,8 +2,10 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.LinkedHashSet;
+import io.quorummq.core.queue.MessageEnd;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -148,8 +150,10 @@ final class RetainedMessages {
         synchronized (lockOf(queue)) {
             try {
                 server.getStorageManager().clearContext();
-                queue.deleteMatchingReferences(
-                        new PredicateMessageFilter(message -> message.getMessageID() < newest.id()));
+                RemovalReasons.during(
+                        MessageEnd.REPLACED,
+                        () -> queue.deleteMatchingReferences(
+                                new PredicateMessageFilter(message -> message.getMessageID() < newest.id())));
                 if (isEmpty(newest.message())) {
                     queue.deleteMatchingReferences(
                             new PredicateMessageFilter(message -> message.getMessageID() == newest.id()));

@@ -182,6 +182,12 @@ final class EngineLastValueQueue extends LastValueQueue
     }
 
     @Override
+    public void incDelivering(MessageReference ref) {
+        moves.beforeDelivery(ref);
+        super.incDelivering(ref);
+    }
+
+    @Override
     public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
         return moves.runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id));
     }

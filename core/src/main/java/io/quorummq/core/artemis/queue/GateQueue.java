@@ -505,6 +505,12 @@ public final class GateQueue extends QueueImpl
     }
 
     @Override
+    public void incDelivering(MessageReference ref) {
+        moves.beforeDelivery(ref);
+        super.incDelivering(ref);
+    }
+
+    @Override
     public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
         return moves.runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id));
     }

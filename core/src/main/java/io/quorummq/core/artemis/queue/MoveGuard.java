@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -55,8 +56,16 @@ final class MoveGuard {
     private record Kept(MessageReference ref, boolean isUnread, NotStored failure) {}
 
     private static final class Request {
+        private final SimpleString source;
         private final List<Kept> kept = new ArrayList<>();
         private @Nullable Transaction tx;
+
+        /** The message that Artemis counts as in delivery while it routes the copy. */
+        private @Nullable MessageReference moving;
+
+        Request(SimpleString source) {
+            this.source = source;
+        }
     }
 
     MoveGuard(QueueImpl queue, ActiveMQServer server, InstantSource clock) {
@@ -67,7 +76,7 @@ final class MoveGuard {
 
     /** Runs a request of Artemis' management API, and returns how many messages have left. It fails if all had to stay. */
     int run(Origin origin, @Nullable Filter filter, Move move) throws Exception {
-        var request = new Request();
+        var request = new Request(queue.getName());
         var readable = MessageProbe.readable(filter);
         REQUEST.set(request);
         MessageRouter.expect(origin);
@@ -75,10 +84,14 @@ final class MoveGuard {
         try {
             matched = move.run(
                     new PredicateMessageFilter(message -> request.kept.size() < KEPT_MAX && readable.match(message)));
+            request.moving = null;
         } finally {
             MessageRouter.expect(Origin.OTHER);
             REQUEST.remove();
             request.kept.forEach(this::putBack);
+            if (request.moving != null) {
+                queue.decDelivering(request.moving);
+            }
             // After a failure, Artemis abandons its transaction with the messages that it has taken.
             if (request.tx != null && request.tx.getState() != Transaction.State.COMMITTED) {
                 request.tx.rollback();
@@ -104,6 +117,14 @@ final class MoveGuard {
     /** Works like {@link #run} for a request about one message. */
     boolean runForOne(Origin origin, Callable<Boolean> move) throws Exception {
         return run(origin, null, all -> move.call() ? 1 : 0) > 0;
+    }
+
+    /** Notes the message that a request begins to move. If its routing throws, Artemis would count it twice. */
+    void beforeDelivery(MessageReference ref) {
+        var request = REQUEST.get();
+        if (request != null && request.source.equals(queue.getName())) {
+            request.moving = ref;
+        }
     }
 
     /** Returns whether an acknowledgement must be left out because it ends a failed move. The message then stays. */
@@ -133,6 +154,7 @@ final class MoveGuard {
 
     private boolean keeps(Request request, Transaction tx, MessageReference ref, RoutingOutcome outcome) {
         request.tx = tx;
+        request.moving = null;
         // Artemis holds the queue's monitor for the messages in memory, but not for those on unread pages.
         return outcome instanceof NotStored failure
                 && request.kept.add(new Kept(ref, !Thread.holdsLock(queue), failure));
@@ -147,7 +169,7 @@ final class MoveGuard {
             var isReplaced = queue instanceof LastValueQueue values
                     && ref.getLastValueProperty() != null
                     && values.getLastValueKeys().contains(ref.getLastValueProperty());
-            queue.addSorted(List.of(ref), !isReplaced);
+            queue.addSorted(List.of(ref), !isReplaced && ref.getScheduledDeliveryTime() <= clock.millis());
         }
         queue.decDelivering(ref);
     }
@@ -166,7 +188,6 @@ final class MoveGuard {
         var deadLetters = DeadLetters.of(server);
         var target = deadLetters.targets().configured(queue);
         if (target.isEmpty()) {
-            queue.decDelivering(ref);
             throw new ActiveMQIllegalStateException("queue " + queue.getName()
                     + " has no dead-letter queue: broker.xml sets no dead-letter-address for it, or that address"
                     + " has no queue");

@@ -9,7 +9,9 @@ import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
+import io.quorummq.core.queue.MessageEnd;
 import java.util.Map;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -51,6 +53,9 @@ record WillPublisher(
             }
             retained.update(message, null);
         } catch (Exception e) {
+            if (e instanceof ActiveMQAddressFullException) {
+                engine.drops().record(MessageEnd.ADDRESS_FULL, message.getAddressSimpleString(), null, message, null);
+            }
             refusals.add(
                     owner,
                     null,

@@ -186,9 +186,8 @@ public final class DeadLetters {
         var letter = letters.call();
         var outcome = route(letter, type, null, tx);
         // The filter of that queue matches no message of a wildcard subscription, which has another address.
-        if (outcome instanceof NotStored
-                && own != null
-                && !from.getAddress().equals(message.getAddressSimpleString())) {
+        // Artemis may also have chosen a disabled queue of the dead-letter address.
+        if (outcome instanceof NotStored && own != null) {
             letter = letters.call();
             outcome = route(letter, type, own, tx);
         }

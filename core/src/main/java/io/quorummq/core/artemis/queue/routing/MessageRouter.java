@@ -9,7 +9,6 @@ import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.queue.MessageEnd;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -30,6 +29,7 @@ import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.apache.qpid.proton.amqp.Binary;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,13 +119,6 @@ public final class MessageRouter implements SendStep {
             UnstoredMessages.deleteBody(copy);
             return;
         }
-        if (original.depth >= DEPTH_MAX) {
-            UnstoredMessages.deleteBody(copy);
-            throw abort(
-                    original.root,
-                    new ActiveMQIllegalStateException("the message to " + original.root.address
-                            + " was copied more than " + DEPTH_MAX + " times in a row; look for a cycle of diverts"));
-        }
         original.hasCopies = true;
         original.isReplaced |= divert.isExclusive();
         if (original.leavesQueue()) {
@@ -135,9 +128,23 @@ public final class MessageRouter implements SendStep {
         if (original.origin == Origin.EXPIRY) {
             DeadLetterHistory.keepExpirySource(original.message, copy);
         }
-        run(
-                new Routing(origin, copy, context, context.getTransaction(), original, divert),
-                () -> server.getPostOffice().route(copy, context, false));
+        try {
+            if (original.depth >= DEPTH_MAX) {
+                UnstoredMessages.deleteBody(copy);
+                throw abort(
+                        original.root,
+                        new ActiveMQIllegalStateException(
+                                "the message to " + original.root.address + " was copied more than " + DEPTH_MAX
+                                        + " times in a row; look for a cycle of diverts"));
+            }
+            run(
+                    new Routing(origin, copy, context, context.getTransaction(), original, divert),
+                    () -> server.getPostOffice().route(copy, context, false));
+        } catch (Exception e) {
+            // The original is stored after its copies, so it fails with them.
+            UnstoredMessages.deleteBody(original.message);
+            throw e;
+        }
     }
 
     /**
@@ -222,11 +229,11 @@ public final class MessageRouter implements SendStep {
         // Artemis writes the queue of a retried AMQP message where its routing does not look for it.
         if (origin == Origin.RETRY
                 && message instanceof AMQPMessage
-                && message.removeProperty(Message.HDR_ROUTE_TO_IDS) instanceof byte[] id
-                && id.length == Long.BYTES) {
+                && message.removeProperty(Message.HDR_ROUTE_TO_IDS) instanceof Binary id
+                && id.getLength() == Long.BYTES) {
             routing.only = QueueAddress.bindingsOf(server, routing.address).stream()
                     .filter(binding -> binding instanceof LocalQueueBinding
-                            && binding.getID() == ByteBuffer.wrap(id).getLong())
+                            && binding.getID() == id.asByteBuffer().getLong())
                     .findAny()
                     .orElse(null);
         }

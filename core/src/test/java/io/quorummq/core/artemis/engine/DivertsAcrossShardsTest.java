@@ -228,6 +228,28 @@ final class DivertsAcrossShardsTest {
     }
 
     @Test
+    void deadLetterThatArisesWhileATopicIsCopiedHasTheLargerSizeLimit() throws Exception {
+        configure("<address-setting match='near'><dead-letter-address>far</dead-letter-address></address-setting>", "");
+        shards.owner.create("far", QueueAttributes.DEFAULT);
+        shards.source
+                .engine()
+                .server()
+                .createQueue(QueueConfiguration.of("near").setEnabled(false));
+        var topics = new TestTopics(shards.source);
+        topics.create("news");
+        topics.subscribe("news", "all", "near");
+
+        try (var connection = shards.source.core()) {
+            var session = connection.createSession();
+            var large = session.createBytesMessage();
+            large.writeBytes(new byte[1_200_000]);
+            session.createProducer(session.createTopic("news")).send(large);
+        }
+
+        await().atMost(PATIENCE).until(() -> shards.owner.gate("far").getMessageCount() == 1);
+    }
+
+    @Test
     void cycleOfDivertsEndsWithADeadLetter() throws Exception {
         configure("", divert("near", "far", false) + divert("far", "near", false));
         shards.owner.create("far", QueueAttributes.DEFAULT);

@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import jakarta.jms.JMSException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests every origin of a message against every state of its target. Each message has exactly one result:
+ *
+ * <ul>
+ *   <li>{@code stored}: the target has it.
+ *   <li>{@code rejected}: its sender gets an error.
+ *   <li>{@code kept}: it stays in the queue that it was to leave.
+ *   <li>{@code waits}: it stays in an outbox, which reports the reason.
+ *   <li>{@code dead}: it is an undeliverable dead letter.
+ *   <li>{@code -reason}: it is dropped as configured, and counted with that reason.
+ * </ul>
+ *
+ * A dot marks a case that cannot occur. A missing target cannot be auto-created, and a purging one has
+ * {@code purge-on-no-consumers}.
+ */
+@Tag("slow")
+final class RoutingTableTest {
+    private static final String ONE_SHARD = """
+            origin             READY      MISSING    DISABLED   FILTERED   PURGING    FULL_DROP  FULL_FAIL  EMPTY_TOPIC
+            CORE               stored     rejected   -disabled  -filter    -purged    -full      rejected   -nobody
+            CORE_PREFIX        stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            CORE_QUALIFIED     stored     rejected   -disabled  -filter    -purged    -full      rejected   dead
+            CORE_WRONG_QUEUE   dead       rejected   dead       dead       dead       dead       rejected   rejected
+            JMS                stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            JMS_PREFIX         stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            JMS_QUALIFIED      stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            JMS_WRONG_QUEUE    dead       rejected   dead       dead       dead       dead       dead       rejected
+            JMS_TRANSACTION    stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            AMQP               stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            AMQP_PREFIX        stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            AMQP_QUALIFIED     stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            AMQP_WRONG_QUEUE   dead       rejected   dead       dead       dead       dead       dead       rejected
+            AMQP_ANONYMOUS     stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            AMQP_TRANSACTION   stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            STOMP              stored     rejected   -disabled  -filter    -purged    -full      rejected   -nobody
+            STOMP_PREFIX       stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            STOMP_QUALIFIED    stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
+            STOMP_WRONG_QUEUE  dead       rejected   dead       dead       dead       dead       dead       dead
+            MQTT               stored     -nobody    -disabled  -filter    -purged    -full      rejected   -nobody
+            MQTT_WILL          stored     -nobody    -disabled  -filter    -purged    -full      -full      -nobody
+            HTTP_SEND          stored     rejected   rejected   rejected   rejected   -full      rejected   rejected
+            HALF_COMMIT        stored     rejected   rejected   rejected   rejected   rejected   rejected   rejected
+            FEDERATION         stored     .          dead       dead       .          -full      rejected   .
+            HTTP_PUBLISH       stored     stored     dead       dead       -purged    -full      rejected   stored
+            CORE_PUBLISH       stored     stored     dead       dead       -purged    -full      rejected   stored
+            EXCLUSIVE_DIVERT   stored     dead       -disabled  -filter    -purged    -full      rejected   -nobody
+            HTTP_DIVERT        stored     dead       -disabled  -filter    -purged    -full      rejected   -nobody
+            COPYING_DIVERT     stored     dead       -disabled  -filter    -purged    -full      rejected   dead
+            DEAD_LETTER        stored     kept       kept       kept       kept       kept       kept       kept
+            DEAD_REJECTED      stored     kept       kept       kept       kept       kept       kept       kept
+            DEAD_LAST_VALUE    stored     kept       kept       kept       kept       kept       kept       kept
+            DEAD_AUTOMATIC     stored     stored     stored     stored     stored     kept       kept       stored
+            DEAD_DIVERTED      stored     kept       kept       kept       kept       kept       kept       kept
+            EXPIRY_SCAN        stored     -expired   dead       dead       dead       dead       dead       -expired
+            EXPIRY_DELIVERY    stored     -expired   dead       dead       dead       dead       dead       -expired
+            MOVE               stored     kept       kept       stored     kept       kept       kept       kept
+            ARTEMIS_MOVE       stored     kept       kept       stored     kept       kept       kept       kept
+            ARTEMIS_DEAD       stored     kept       kept       kept       kept       kept       kept       kept
+            ARTEMIS_RETRY      stored     kept       kept       kept       kept       kept       kept       kept
+            """;
+
+    /** The message passes an outbox. HTTP sends, half messages and federation always run on the target's shard. */
+    private static final String TWO_SHARDS = """
+            origin             READY      MISSING    DISABLED   FILTERED   PURGING    FULL_DROP  FULL_FAIL  EMPTY_TOPIC
+            CORE               stored     dead       waits      dead       -purged    waits      waits      -nobody
+            CORE_PREFIX        stored     dead       waits      dead       -purged    waits      waits      -nobody
+            CORE_QUALIFIED     stored     dead       waits      dead       -purged    waits      waits      dead
+            CORE_WRONG_QUEUE   dead       dead       dead       dead       dead       dead       waits      dead
+            JMS                stored     dead       waits      dead       -purged    waits      waits      dead
+            JMS_PREFIX         stored     dead       waits      dead       -purged    waits      waits      dead
+            JMS_QUALIFIED      stored     dead       waits      dead       -purged    waits      waits      dead
+            JMS_WRONG_QUEUE    dead       dead       dead       dead       dead       dead       waits      dead
+            JMS_TRANSACTION    stored     dead       waits      dead       -purged    waits      waits      dead
+            AMQP               stored     dead       waits      dead       -purged    waits      waits      dead
+            AMQP_PREFIX        stored     dead       waits      dead       -purged    waits      waits      dead
+            AMQP_QUALIFIED     stored     dead       waits      dead       -purged    waits      waits      dead
+            AMQP_WRONG_QUEUE   dead       dead       dead       dead       dead       dead       waits      dead
+            AMQP_ANONYMOUS     stored     dead       waits      dead       -purged    waits      waits      dead
+            AMQP_TRANSACTION   stored     dead       waits      dead       -purged    waits      waits      dead
+            STOMP              stored     dead       waits      dead       -purged    waits      waits      -nobody
+            STOMP_PREFIX       stored     dead       waits      dead       -purged    waits      waits      dead
+            STOMP_QUALIFIED    stored     dead       waits      dead       -purged    waits      waits      dead
+            STOMP_WRONG_QUEUE  dead       dead       dead       dead       dead       dead       waits      dead
+            MQTT               stored     dead       waits      dead       -purged    waits      waits      -nobody
+            MQTT_WILL          stored     dead       waits      dead       -purged    waits      waits      -nobody
+            HTTP_PUBLISH       stored     stored     waits      dead       -purged    waits      waits      stored
+            CORE_PUBLISH       stored     stored     waits      dead       -purged    waits      waits      stored
+            EXCLUSIVE_DIVERT   stored     dead       waits      -filter    -purged    waits      waits      -nobody
+            HTTP_DIVERT        stored     dead       waits      -filter    -purged    waits      waits      -nobody
+            COPYING_DIVERT     stored     dead       waits      -filter    -purged    waits      waits      dead
+            DEAD_LETTER        stored     dead       waits      dead       dead       waits      waits      dead
+            DEAD_REJECTED      stored     dead       waits      dead       dead       waits      waits      dead
+            DEAD_LAST_VALUE    stored     dead       waits      dead       dead       waits      waits      dead
+            DEAD_AUTOMATIC     stored     stored     waits      stored     dead       waits      waits      stored
+            DEAD_DIVERTED      stored     dead       waits      dead       dead       waits      waits      dead
+            EXPIRY_SCAN        stored     dead       waits      dead       dead       waits      waits      dead
+            EXPIRY_DELIVERY    stored     dead       waits      dead       dead       waits      waits      dead
+            MOVE               stored     kept       waits      stored     dead       waits      waits      kept
+            ARTEMIS_MOVE       kept       kept       kept       kept       kept       kept       kept       kept
+            ARTEMIS_DEAD       stored     dead       waits      dead       dead       waits      waits      dead
+            ARTEMIS_RETRY      kept       kept       kept       kept       kept       kept       kept       kept
+            """;
+
+    private static final String FEDERATION = """
+            <connectors><connector name="upstream">tcp://127.0.0.1:%d</connector></connectors>
+            <federations>
+              <federation name="federation" user="%s" password="%s">
+                <upstream name="upstream">
+                  <static-connectors><connector-ref>upstream</connector-ref></static-connectors>
+                  <policy ref="queues"/>
+                </upstream>
+                <queue-policy name="queues"><include queue-match="federated.#" address-match="#"/></queue-policy>
+              </federation>
+            </federations>
+            <addresses>""";
+
+    private static RoutingClients upstream;
+    private static RoutingClients single;
+    private static RoutingClients near;
+    private static RoutingClients far;
+
+    @BeforeAll
+    static void start(@TempDir Path upstreamHome, @TempDir Path singleHome, @TempDir Path directory) throws Exception {
+        upstream = new RoutingClients(TestEngine.withBrokerXml(upstreamHome, RoutingClients::brokerXml));
+        var link = FEDERATION.formatted(
+                upstream.engine.port(), TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey());
+        single = new RoutingClients(TestEngine.withBrokerXml(
+                singleHome, xml -> RoutingClients.brokerXml(xml).replace("<addresses>", link)));
+        var shards = new ForwardingShards(directory, home -> TestEngine.withBrokerXml(home, RoutingClients::brokerXml));
+        near = new RoutingClients(shards.source);
+        far = new RoutingClients(shards.owner);
+    }
+
+    @AfterAll
+    static void stop() throws JMSException {
+        for (var clients : List.of(single, upstream, near, far)) {
+            clients.close();
+            clients.engine.close();
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> onOneShard() {
+        return cases(ONE_SHARD, single, single);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> onTwoShards() {
+        return cases(TWO_SHARDS, near, far);
+    }
+
+    private static Stream<DynamicTest> cases(String table, RoutingClients from, RoutingClients owner) {
+        var rows = table.lines().map(line -> line.split(" +", -1)).toList();
+        return rows.stream()
+                .skip(1)
+                .flatMap(row -> IntStream.range(1, row.length)
+                        .filter(column -> !row[column].equals("."))
+                        .mapToObj(column -> {
+                            var origin = RoutingCase.From.valueOf(row[0]);
+                            var state = RoutingCase.TargetState.valueOf(rows.get(0)[column]);
+                            var name = origin + " to " + state;
+                            return DynamicTest.dynamicTest(name, () -> {
+                                var routing = new RoutingCase(from, owner, upstream, origin, state);
+
+                                routing.run();
+
+                                RoutingClients.soon()
+                                        .untilAsserted(() -> assertThat(routing.result())
+                                                .as(name)
+                                                .isEqualTo(row[column]));
+                            });
+                        }));
+    }
+}

@@ -100,9 +100,7 @@ final class RoutingRulesTest {
     }
 
     private void assertArrivedSince(long start) {
-        broker.awaitCount(target, 1);
-        assertThat(MessageMapper.enqueuedMillis(
-                        broker.queue(target).peekFirstMessage().getMessage()))
+        assertThat(MessageMapper.enqueuedMillis(broker.awaitFirst(target).getMessage()))
                 .isGreaterThanOrEqualTo(start);
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </ul>
  *
  * A dot marks a case that cannot occur. A missing target cannot be auto-created, and a purging one has
- * {@code purge-on-no-consumers}.
+ * {@code purge-on-no-consumers}. The copying divert gets an AMQP message, whose copy is still meant for a queue.
  */
 @Tag("slow")
 final class RoutingTableTest {

@@ -12,18 +12,21 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.quorummq.core.credential.AddressRole;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.QueueAttributes;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests MQTT topics, filters and client ids that contain {@code ::}. The clients use shard 0, and "far" is on shard 1. */
+/** Tests MQTT topics, filters and client ids that contain {@code ::}. The clients use shard 0, "far" is on shard 1, and "far.cut:" on shard 2. */
 @Tag("slow")
 final class MqttDoubleColonTest {
     private static final List<MqttTestFixture> FIXTURES = new ArrayList<>();
@@ -44,7 +47,7 @@ final class MqttDoubleColonTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        shards = LinkedShards.start(directory, MqttDoubleColonTest::startShard, "far");
+        shards = LinkedShards.start(directory, MqttDoubleColonTest::startShard, "far", "far.cut:");
         mqtt = FIXTURES.get(0);
     }
 
@@ -65,6 +68,8 @@ final class MqttDoubleColonTest {
             @/b/+,                 @/b/fe80::1
             @/c/::1/#,             @/c/::1/v1.0
             @/d/a::b:::c::,        @/d/a::b:::c::
+            @/cut::1,              @/cut::1
+            @/i/db8:%3A,           @/i/db8::
             @/e:,                  @/e:
             @/f/+,                 @/f/%3A%3A1
             $share/team/@/g/a::1,  @/g/a::1
@@ -99,8 +104,7 @@ final class MqttDoubleColonTest {
     void willIsPublished(String topic, int levelAtConnect) throws Exception {
         var watcher = mqtt.subscriber(topic);
         mqtt.engine.featureLevel(levelAtConnect);
-        var client =
-                mqtt.connect(clean(MQTT_5, "").willFlag(true).willTopic(topic).willMessage("gone".getBytes(UTF_8)));
+        var client = connectWithWill(topic);
         mqtt.engine.featureLevel(6);
 
         client.close();
@@ -231,15 +235,82 @@ final class MqttDoubleColonTest {
 
     @Test
     void publisherContinuesWhileTheOwnerIsUnavailable() throws Exception {
-        var publisher = mqtt.connect();
-        publisher.publish("far/outage::1", "before");
+        shards.shard(1).create("far-outage", QueueAttributes.DEFAULT);
+        var queue = "far-outage::far-outage";
+        var properties = new MqttProperties();
+        properties.add(new MqttProperties.StringProperty(MqttPropertyType.RESPONSE_TOPIC.value(), queue));
         shards.network = (from, to, request, deliver) -> CompletableFuture.failedFuture(new IOException("lost"));
-        mqtt.clock.advance(Duration.ofSeconds(2));
 
+        var publisher = connectWithWill(queue);
+        publisher.publish(message(queue, 1, "job").properties(properties));
         publisher.publish(message("far/outage::1", 1, "during").retained(true));
+        publisher.close();
         reset();
 
         RemoteConsumersTest.eventually(
                 () -> assertThat(mqtt.subscriber("far/outage::1").take()).isEqualTo("during"));
+        var consumer = mqtt.subscriber("far-outage");
+        assertThat(List.of(consumer.take(), consumer.take())).containsExactly("job", "gone");
+    }
+
+    @Test
+    void willReachesAQueueThatWasCreatedAfterConnecting() throws Exception {
+        var client = connectWithWill("near-late::near-late");
+        mqtt.engine.create("near-late", QueueAttributes.DEFAULT);
+
+        client.close();
+
+        assertThat(mqtt.subscriber("near-late").take()).isEqualTo("gone");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"@/empty::, @/empty", "@/wild/#::new, @/wild/a", "@/declared::new, @/declared"})
+    void qualifiedFilterWithoutAnExistingQueueSubscribesToTheAddress(String filter, String topic) throws Exception {
+        var sides = List.of("near", "far");
+        for (var side : sides) {
+            shards.shard(sides.indexOf(side))
+                    .engine()
+                    .server()
+                    .addAddressInfo(new AddressInfo(side + ".declared").addRoutingType(RoutingType.MULTICAST));
+            var subscriber = mqtt.subscriber(filter.replace("@", side));
+
+            mqtt.connect().publish(topic.replace("@", side), "text");
+
+            assertThat(subscriber.take()).isEqualTo("text");
+        }
+    }
+
+    @Test
+    void topicOfAnotherShardNeedsItsOwnPermission() throws Exception {
+        var topic = "far/p/a::1/state";
+        var subscriber = mqtt.subscriber(topic);
+
+        senderTo("far.p.a").publish(topic, "denied");
+        RemoteConsumersTest.eventually(() -> assertThat(mqtt.hasQueue("DLQ")).isTrue());
+        assertThat(mqtt.subscriber("DLQ").take()).isEqualTo("denied");
+        senderTo("far.p.*.state").publish(topic, "allowed");
+
+        assertThat(subscriber.take()).isEqualTo("allowed");
+    }
+
+    @Test
+    void largeMessageReachesATopicOfAnotherShardThatEndsWithALocalQueue() throws Exception {
+        mqtt.engine.create("local", QueueAttributes.DEFAULT);
+        var subscriber = mqtt.subscriber("far/large::local");
+        var body = "x".repeat(700_000);
+
+        mqtt.connect().publish("far/large::local", body);
+
+        assertThat(subscriber.take()).isEqualTo(body);
+    }
+
+    private static RawMqttClient senderTo(String pattern) throws IOException {
+        var user = new Credential("sender", "secretKeyForTests").withRoles(List.of(AddressRole.SEND.on(pattern)));
+        FIXTURES.forEach(shard -> shard.engine.credentials().put(user.secretId(), user));
+        return mqtt.connect(RawMqttClient.as(user, clean(MQTT_5, "")));
+    }
+
+    private static RawMqttClient connectWithWill(String topic) throws IOException {
+        return mqtt.connect(clean(MQTT_5, "").willFlag(true).willTopic(topic).willMessage("gone".getBytes(UTF_8)));
     }
 }

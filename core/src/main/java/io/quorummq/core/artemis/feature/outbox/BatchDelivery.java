@@ -88,6 +88,11 @@ final class BatchDelivery {
     void deliver(Envelope envelope) throws Exception {
         countHop(envelope);
         try {
+            var redirected = new LiteralTopicRedirect(server, context).apply(envelope);
+            if (redirected.isPresent()) {
+                deliverRedirected(redirected.get());
+                return;
+            }
             var destination = destinations.resolve(envelope);
             requireCapacity(envelope, destination);
             if (envelope.mode() == ForwardMode.UNDELIVERABLE) {
@@ -114,6 +119,20 @@ final class BatchDelivery {
                 throw e;
             }
             deadLetter(envelope, e.reason());
+        }
+    }
+
+    /** A range can begin between an address and the topic, which is then on yet another shard. */
+    private void deliverRedirected(Envelope envelope) throws Exception {
+        if (!destinations.tenants().owners().isRemote(envelope.address().toString())) {
+            deliver(envelope);
+            return;
+        }
+        var message = decode(envelope);
+        envelope.mode().applyTo(message, envelope.mark().user());
+        var topic = new DestinationResolver.Destination(envelope.address(), RoutingType.MULTICAST, null, false);
+        if (route(envelope, topic, message) instanceof NotStored failure) {
+            throw NotStoredException.temporary(failure.describe());
         }
     }
 

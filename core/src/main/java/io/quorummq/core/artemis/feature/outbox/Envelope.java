@@ -72,6 +72,11 @@ record Envelope(
         return named != null && CompositeAddress.extractAddressName(named).equals(address) ? named : address;
     }
 
+    Envelope redirectedTo(SimpleString other, EncodedMessage changed) {
+        return new Envelope(
+                mark, other, routing, deduplicates, dueMillis, isDelayRelative, deadLetterOf, changed, hops);
+    }
+
     ForwardMode mode() {
         return mark.mode();
     }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolHandler;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
@@ -140,21 +141,20 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         var request = parsed.authenticatedAs(Objects.requireNonNull(user));
         // The login has seen the id that the client has sent.
         artemis().connection().setClientID(request.clientId());
-        var topics = engine.topicsOf(request.user(), protocol.getPrefixes());
         var will = request.will();
         if (will != null) {
             // Nobody would get the error when the will is due.
             engine.texts()
                     .checkName(
-                            topics.resolve(will.message()).getAddressSimpleString(),
+                            SimpleString.of(DoubleColons.escape(will.message().getAddress())),
                             artemis().connection());
         }
-        engine.sessions()
-                .connect(request, this, protocol.isAllowLinkStealing(), session -> attach(session, request, topics));
+        engine.sessions().connect(request, this, protocol.isAllowLinkStealing(), session -> attach(session, request));
     }
 
     /** Completes CONNECT. The session must be locked and have no other connection. */
-    private void attach(MqttClientSession session, ConnectRequest request, TopicResolver topics) throws Exception {
+    private void attach(MqttClientSession session, ConnectRequest request) throws Exception {
+        var topics = engine.topicsOf(request.user(), protocol.getPrefixes());
         var artemis = artemis();
         var deliveries = new MqttDeliveryHandler(server, artemis, writer(), session, protocol);
         var publisher = new MqttPublishHandler(server, artemis, writer(), session, engine.retained(), protocol, topics);

@@ -15,6 +15,7 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledFuture;
@@ -29,6 +30,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the engine that keeps the state of MQTT clients, and installs the protocol handler that uses it. */
@@ -43,7 +45,6 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
     private final RetainedMessages retained;
     private final SubscriptionQueues queues;
     private final SpreadSubscriptions spread;
-    private final QualifiedQueues qualifiedQueues;
     private final MqttSessionRegistry sessions;
     private final RejectionLog refusals;
     private final TextLimits texts;
@@ -71,7 +72,6 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
         this.retained = new RetainedMessages(server, security.owners(), subscriptions);
         this.queues = new SubscriptionQueues(server, subscriptions, retained);
         this.spread = new SpreadSubscriptions(subscriptions, security.owners(), () -> context.part(RemoteEngine.class));
-        this.qualifiedQueues = new QualifiedQueues(queues, spread, context.clock());
         this.sessions = new MqttSessionRegistry(
                 server,
                 journal,
@@ -147,13 +147,22 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
         retained.update(published, tx);
     }
 
+    @Override
+    public Optional<SimpleString> literalTopic(SimpleString address) {
+        var name = address.toString();
+        var isLiteral = CompositeAddress.isFullyQualified(name)
+                && context.level().allows(FeatureLevel.MQTT_COLONS)
+                && !queues.namesQueue(name);
+        return isLiteral ? Optional.of(SimpleString.of(DoubleColons.escape(name))) : Optional.empty();
+    }
+
     /** Returns the credentials that own a persistent session. This also works after the engine has stopped. */
     public Set<String> sessionOwners() {
         return sessions.persistentSessionOwners();
     }
 
     TopicResolver topicsOf(String user, Map<SimpleString, RoutingType> prefixes) {
-        return new TopicResolver(server, context.level(), qualifiedQueues, user, prefixes);
+        return new TopicResolver(server, context.level(), queues, spread, user, prefixes);
     }
 
     /** Returns the id of a client's session, with which the names of its queues begin. An existing session keeps its id. */

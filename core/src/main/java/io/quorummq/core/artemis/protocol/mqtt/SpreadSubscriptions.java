@@ -77,8 +77,8 @@ record SpreadSubscriptions(SubscriptionStore store, TenantResolver owners, Suppl
         return !client.requestMqtt(tenantShards(filter), ANY_ADDRESS, namesake).isEmpty();
     }
 
-    /** Asks the owner of an address whether it has the queue with this qualified name. */
-    CompletableFuture<Boolean> hasQueue(String name) {
+    /** Asks the owner of an address whether a name {@linkplain SubscriptionQueues#namesQueue names a queue}. */
+    CompletableFuture<Boolean> namesQueue(String name) {
         return shards().request(
                         List.of(owners.shardOf(name)), SimpleString.of(name), request(Request.FIND_QUEUE, "", "", name))
                 .thenApply(found -> !found.get(0).isEmpty());

@@ -34,7 +34,7 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
         SEND_RETAINED,
         /** Responds whether a session of this shard has the subscription. */
         FIND_SUBSCRIBER,
-        /** Takes a qualified name, and responds whether that queue exists. Needs feature level 6. */
+        /** Takes a qualified name, and responds whether it names a queue. Needs feature level 6. */
         FIND_QUEUE,
         DELETE
     }
@@ -67,7 +67,7 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
                 return hasSubscriber(clientId, filter) ? List.of(PRESENT) : List.of();
             }
             case FIND_QUEUE -> {
-                return hasQueue(request.get(3)) ? List.of(PRESENT) : List.of();
+                return namesQueue(request.get(3)) ? List.of(PRESENT) : List.of();
             }
             case DELETE -> {
                 // The client has a session here too if its login has moved to this shard.
@@ -100,10 +100,16 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
                 || store.isShared(queue.getName().toString());
     }
 
-    /** Returns whether a message to {@code address::queue} reaches a queue of this shard, whose address may have wildcards. */
-    boolean hasQueue(String qualifiedName) {
+    /**
+     * Returns whether {@code address::queue} has that meaning on this shard, because the address was created explicitly, or because
+     * the queue exists at an address that matches it.
+     */
+    boolean namesQueue(String qualifiedName) {
+        var address = CompositeAddress.extractAddressName(qualifiedName);
+        var known = server.getAddressInfo(SimpleString.of(address));
         var queue = server.locateQueue(qualifiedName);
-        return queue != null && store.matches(CompositeAddress.extractAddressName(qualifiedName), queue.getAddress());
+        return (known != null && !known.isAutoCreated())
+                || (queue != null && store.matches(address, queue.getAddress()));
     }
 
     private boolean hasSubscriber(String clientId, String filter) {

@@ -10,7 +10,6 @@ import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
 import java.util.Map;
-import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -41,9 +40,9 @@ record WillPublisher(
     void publish(MqttWill will, String owner, @Nullable MqttPublishHandler connection, long now) {
         var message = will.publishedAt(now, server.getStorageManager().generateID());
         try {
-            resolveAgain(
-                    message,
-                    connection == null ? engine.part(MqttEngine.class).topicsOf(owner, Map.of()) : connection.topics());
+            var topics =
+                    connection == null ? engine.part(MqttEngine.class).topicsOf(owner, Map.of()) : connection.topics();
+            topics.resolve(message);
             if (connection == null) {
                 route(message, owner);
             } else {
@@ -55,15 +54,6 @@ record WillPublisher(
                     owner,
                     null,
                     () -> "discarding the will message to " + message.getAddress() + ": " + e.getMessage());
-        }
-    }
-
-    /** Since CONNECT, the feature level may have risen, or the queue that the topic named may have been deleted. */
-    private static void resolveAgain(Message will, TopicResolver topics) throws Exception {
-        try {
-            topics.resolve(will);
-        } catch (ActiveMQException ownerUnavailable) {
-            // The will keeps its destination, and waits in the outbox.
         }
     }
 

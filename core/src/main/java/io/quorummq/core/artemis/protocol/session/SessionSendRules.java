@@ -53,6 +53,10 @@ record SessionSendRules(
             return RoutingStatus.OK;
         }
         var named = admitted.get();
+        if (CompositeAddress.isFullyQualified(named)) {
+            // Artemis would reuse the queues of the previous message to this address, whatever queue this one names.
+            context.clear();
+        }
         var typeOfPrefix = session.getRoutingTypeFromPrefix(named, null);
         if (typeOfPrefix != null) {
             RoutingTypes.decide(message, typeOfPrefix);

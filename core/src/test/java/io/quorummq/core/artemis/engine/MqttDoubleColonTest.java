@@ -37,7 +37,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests MQTT topics, filters and client ids that contain {@code ::}. The clients use shard 0, "far" is on shard 1, and "far.cut:" on shard 2. */
+/**
+ * Tests MQTT topics, filters and client ids that contain {@code ::}.
+ * The clients use shard 0, "far" is on shard 1, and "far.cut:" on shard 2.
+ */
 @Tag("slow")
 final class MqttDoubleColonTest {
     private static final List<MqttTestFixture> FIXTURES = new ArrayList<>();
@@ -254,6 +257,18 @@ final class MqttDoubleColonTest {
     }
 
     @Test
+    void missingQueueAtTheAddressOfAQueueIsNoTopic() throws Exception {
+        mqtt.engine.create("invoices", QueueAttributes.DEFAULT);
+        var publisher = mqtt.connect();
+        publisher.publish("invoices", "text");
+
+        publisher.publish("invoices::missing", "mistyped");
+
+        assertThat(takeDeadLetter()).isEqualTo("mistyped");
+        assertThat(mqtt.subscriber("invoices::missing").take()).isEqualTo("text");
+    }
+
+    @Test
     void willReachesAQueueThatWasCreatedAfterConnecting() throws Exception {
         var client = connectWithWill("near-late::near-late");
         mqtt.engine.create("near-late", QueueAttributes.DEFAULT);
@@ -286,8 +301,7 @@ final class MqttDoubleColonTest {
         var subscriber = mqtt.subscriber(topic);
 
         senderTo("far.p.a").publish(topic, "denied");
-        RemoteConsumersTest.eventually(() -> assertThat(mqtt.hasQueue("DLQ")).isTrue());
-        assertThat(mqtt.subscriber("DLQ").take()).isEqualTo("denied");
+        assertThat(takeDeadLetter()).isEqualTo("denied");
         senderTo("far.p.*.state").publish(topic, "allowed");
 
         assertThat(subscriber.take()).isEqualTo("allowed");
@@ -302,6 +316,14 @@ final class MqttDoubleColonTest {
         mqtt.connect().publish("far/large::local", body);
 
         assertThat(subscriber.take()).isEqualTo(body);
+    }
+
+    private static String takeDeadLetter() throws Exception {
+        RemoteConsumersTest.eventually(() -> assertThat(mqtt.hasQueue("DLQ")).isTrue());
+        var consumer = mqtt.subscriber("DLQ");
+        var body = consumer.take();
+        consumer.unsubscribe("DLQ");
+        return body;
     }
 
     private static RawMqttClient senderTo(String pattern) throws IOException {

@@ -101,14 +101,15 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
     }
 
     /**
-     * Returns whether {@code address::queue} has that meaning on this shard, because the address was created explicitly, or because
-     * the queue exists at an address that matches it.
+     * Returns whether {@code address::queue} has that meaning on this shard, because the address is anycast or was created explicitly,
+     * or because the queue exists at an address that matches it.
      */
     boolean namesQueue(String qualifiedName) {
         var address = CompositeAddress.extractAddressName(qualifiedName);
         var known = server.getAddressInfo(SimpleString.of(address));
         var queue = server.locateQueue(qualifiedName);
-        return (known != null && !known.isAutoCreated())
+        return (known != null
+                        && (!known.isAutoCreated() || known.getRoutingTypes().contains(RoutingType.ANYCAST)))
                 || (queue != null && store.matches(address, queue.getAddress()));
     }
 

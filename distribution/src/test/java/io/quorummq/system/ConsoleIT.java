@@ -266,6 +266,7 @@ final class ConsoleIT {
                 .awaitText("produced", "delivered")
                 .screenshot("trace");
 
+        browser.click("Balance").awaitText("entered since then");
         browser.click("Attributes").awaitText("Retention").screenshot("attributes");
         browser.fill("visibilityTimeout", "99999").click("Preview…").awaitText("43200");
         browser.fill("visibilityTimeout", "45")

@@ -2,7 +2,6 @@
 package io.quorummq.core.management;
 
 import io.quorummq.core.message.MessageId;
-import io.quorummq.core.queue.QueueBalance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,6 @@
 package io.quorummq.core.management;
 
 import io.quorummq.core.message.NameRules;
-import io.quorummq.core.queue.QueueBalance;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -5,7 +5,6 @@ import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
 import io.quorummq.core.management.Inventory.QueueSummary;
 import io.quorummq.core.management.Inventory.TopicSummary;
-import io.quorummq.core.queue.QueueBalance;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import io.quorummq.core.management.QueueBalance;
 import java.util.Locale;
 
 /** All the ways in which a message can end. The manual lists them in {@code concepts/guarantees.md}. */
-public enum MessageEnd {
+public enum MessageEnd implements QueueBalance.Reason {
     ACKNOWLEDGED(Kind.PASSED_ON, "acknowledged by a consumer, an endpoint or another shard"),
     DEAD_LETTERED(Kind.PASSED_ON, "moved to a dead-letter queue"),
     MOVED_ON_EXPIRY(Kind.PASSED_ON, "moved to the expiry address"),
@@ -37,7 +38,7 @@ public enum MessageEnd {
         this.description = description;
     }
 
-    /** Returns whether the message has reached neither a consumer nor another queue. */
+    @Override
     public boolean isDrop() {
         return kind != Kind.PASSED_ON;
     }
@@ -47,12 +48,12 @@ public enum MessageEnd {
         return kind != Kind.UNEXPECTED_DROP;
     }
 
-    /** Returns the name in metrics and responses. */
+    @Override
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns a phrase that completes "the message was". */
+    @Override
     public String description() {
         return description;
     }

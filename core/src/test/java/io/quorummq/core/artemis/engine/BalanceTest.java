@@ -7,13 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.management.QueueBalance;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.BalanceCheck;
 import io.quorummq.core.queue.Imbalance;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
-import io.quorummq.core.queue.QueueBalance;
 import io.quorummq.core.trace.TraceCursor;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;

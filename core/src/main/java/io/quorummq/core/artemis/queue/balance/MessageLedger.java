@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.queue.balance;
 
 import io.quorummq.core.artemis.storage.commit.AfterCommit;
+import io.quorummq.core.management.QueueBalance;
 import io.quorummq.core.queue.MessageEnd;
-import io.quorummq.core.queue.QueueBalance;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.queue;
+package io.quorummq.core.management;
 
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The messages of one queue since its leader started. The numbers are not read atomically, so they add up only while no
@@ -13,9 +13,9 @@ import java.util.TreeMap;
  * @param entered the messages that were sent to the queue or replayed, including those that it dropped at once
  * @param left the messages that have ended, without the reasons that have not occurred
  */
-public record QueueBalance(long initial, long entered, Map<MessageEnd, Long> left, long held) {
+public record QueueBalance(long initial, long entered, Map<? extends Reason, Long> left, long held) {
     public QueueBalance {
-        left = Collections.unmodifiableMap(new TreeMap<>(left));
+        left = Collections.unmodifiableMap(new LinkedHashMap<>(left));
     }
 
     /** Returns the number of messages that have neither left nor are held. It is negative if there are too many. */
@@ -24,5 +24,17 @@ public record QueueBalance(long initial, long entered, Map<MessageEnd, Long> lef
                 + entered
                 - left.values().stream().mapToLong(Long::longValue).sum()
                 - held;
+    }
+
+    /** A reason for leaving a queue. {@code MessageEnd} lists them all. */
+    public interface Reason {
+        /** Returns the name in metrics and responses. */
+        String label();
+
+        /** Returns a phrase that completes "the message was". */
+        String description();
+
+        /** Returns whether the message has reached neither a consumer nor another queue. */
+        boolean isDrop();
     }
 }

@@ -14,6 +14,7 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.localcluster.PortReservation;
 import io.quorummq.node.Node;
 import io.quorummq.system.ReservedPorts;
@@ -94,7 +95,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
     }
 
     void restart(Runnable whileStopped) {
-        node.close();
+        stop();
         whileStopped.run();
         node = startNode();
     }
@@ -155,7 +156,24 @@ public final class TestNode implements AutoCloseable, InstantSource {
 
     @Override
     public void close() {
-        node.close();
-        ports.close();
+        try (ports) {
+            stop();
+        }
+    }
+
+    /** Checks that the node can account for every message, and stops it. */
+    private void stop() {
+        try (var stopping = node) {
+            await().pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(stopping.brokers()).allSatisfy(broker -> {
+                        assertThat(broker.imbalances()).isEmpty();
+                        assertThat(broker.dropped(MessageEnd.UNEXPLAINED))
+                                .as("unexplained removals")
+                                .isZero();
+                    }));
+        }
     }
 }

@@ -23,6 +23,11 @@ public interface Inventory {
         return queues().stream().filter(queue -> queue.name().equals(name)).toList();
     }
 
+    /** Returns the balance of one of the {@link #queues}, unless its stored messages are still being counted. */
+    default Optional<QueueBalance> balance(String queue) {
+        return Optional.empty();
+    }
+
     /** Returns the topics ordered by name. */
     List<TopicSummary> topics();
 

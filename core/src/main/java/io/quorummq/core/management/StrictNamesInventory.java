@@ -3,6 +3,7 @@ package io.quorummq.core.management;
 
 import io.quorummq.core.message.NameRules;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -38,6 +39,11 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
                                 queue.delivery(),
                                 queue.retention()))
                 .toList();
+    }
+
+    @Override
+    public Optional<QueueBalance> balance(String queue) {
+        return all.balance(queue);
     }
 
     @Override

@@ -3,9 +3,13 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.queue.balance.BalancedQueue;
+import io.quorummq.core.artemis.queue.balance.MessageLedger;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
+import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,13 +27,16 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.collections.NodeStoreFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Extends Artemis' last-value queue with the operator's pause, a quarantine, safe moves and linear-time selectors. */
-final class EngineLastValueQueue extends LastValueQueue implements PausableQueue, QuarantiningQueue, ReadAheadOverhead {
+final class EngineLastValueQueue extends LastValueQueue
+        implements PausableQueue, QuarantiningQueue, BalancedQueue, ReadAheadOverhead {
     private final Quarantine quarantine;
     private final MoveGuard moves;
     private final ActiveMQServer server;
+    private final MessageLedger ledger;
     private final boolean isPausedByEngine;
     private volatile boolean isPausedByOperator;
 
@@ -56,6 +63,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
         this.server = server;
         this.moves = new MoveGuard(this, server, InstantSource.system());
         this.quarantine = new Quarantine(this, server, context);
+        this.ledger = new MessageLedger(this, context.drops());
     }
 
     @Override
@@ -64,7 +72,13 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     }
 
     @Override
+    public MessageLedger ledger() {
+        return ledger;
+    }
+
+    @Override
     public synchronized void addTail(MessageReference ref, boolean direct) {
+        ledger.arrived(ref);
         if (!quarantine.holdIfUnreadable(ref)) {
             super.addTail(ref, direct);
         }
@@ -79,6 +93,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
 
     @Override
     public synchronized void reload(MessageReference ref) {
+        ledger.found(1);
         if (!quarantine.holdIfUnreadable(ref)) {
             super.reload(ref);
         }
@@ -99,7 +114,8 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
         // Artemis would fail at an unreadable message that is still on its page.
         var readable = new PredicateMessageFilter(
                 message -> quarantine.isReadable(message) && (filter == null || filter.match(message)));
-        return super.deleteMatchingReferences(flushLimit, readable, reason)
+        return RemovalReasons.during(
+                        MessageEnd.PURGED, () -> super.deleteMatchingReferences(flushLimit, readable, reason))
                 + (filter == null ? discarded.get() + quarantine.discardAll() : 0);
     }
 
@@ -128,6 +144,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
             boolean delivering)
             throws Exception {
         if (!moves.keeps(tx, ref, reason, delivering)) {
+            ledger.acknowledging(tx, ref, reason, consumer, delivering);
             super.acknowledge(tx, ref, reason, consumer, delivering);
         }
     }
@@ -183,8 +200,7 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     public int moveReferences(
             int batch, @Nullable Filter filter, SimpleString target, boolean unique, int count, Binding binding)
             throws Exception {
-        return moves.run(
-                Origin.MOVE, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
+        return moves.move(unique, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
     }
 
     @Override
@@ -200,6 +216,28 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     @Override
     public long getMessageCount() {
         return super.getMessageCount() + quarantine.unpaged();
+    }
+
+    @Override
+    public long heldCount() {
+        return getMessageCount() + getDeliveringCount();
+    }
+
+    @Override
+    public void reacknowledge(Transaction tx, MessageReference ref) throws Exception {
+        super.reacknowledge(tx, ref);
+        ledger.left(MessageEnd.ACKNOWLEDGED, 1, tx);
+    }
+
+    @Override
+    public synchronized @Nullable MessageReference removeWithSuppliedID(
+            String brokerId, long id, NodeStoreFactory<MessageReference> ids) {
+        return RemovalReasons.stateRemovedAtSource(super.removeWithSuppliedID(brokerId, id, ids));
+    }
+
+    @Override
+    public boolean deleteReference(long id) throws Exception {
+        return RemovalReasons.during(MessageEnd.PURGED, () -> super.deleteReference(id));
     }
 
     @Override
@@ -240,4 +278,10 @@ final class EngineLastValueQueue extends LastValueQueue implements PausableQueue
     /** Does nothing; see {@link GateQueue#deleteQueue()}. */
     @Override
     public void deleteQueue() {}
+
+    @Override
+    public void deleteQueue(boolean removeConsumers) throws Exception {
+        ledger.queueDeleted();
+        super.deleteQueue(removeConsumers);
+    }
 }

@@ -4,11 +4,13 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
+import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +93,12 @@ final class MoveGuard {
             LOG.warn("Some {}", text);
         }
         return matched - request.kept.size();
+    }
+
+    /** Works like {@link #run} for a move, in which Artemis may be asked to delete the duplicates without routing them. */
+    int move(boolean dropsDuplicates, @Nullable Filter filter, Move move) throws Exception {
+        var withoutCopy = dropsDuplicates ? MessageEnd.DUPLICATE : MessageEnd.UNEXPLAINED;
+        return RemovalReasons.during(withoutCopy, () -> run(Origin.MOVE, filter, move));
     }
 
     /** Works like {@link #run} for a request about one message. */

@@ -2,12 +2,14 @@
 package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.RoutedCopy;
 import io.quorummq.core.artemis.storage.paging.HeldPagedMessages;
 import io.quorummq.core.artemis.storage.paging.LazyMessageList;
 import io.quorummq.core.artemis.storage.paging.PageContent;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PageSummary;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
+import io.quorummq.core.artemis.storage.paging.PagingObserver;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -32,6 +34,7 @@ import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreFactoryNIO;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreImpl;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RouteContextList;
 import org.apache.activemq.artemis.core.settings.HierarchicalRepository;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
@@ -148,13 +151,15 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
                 queues,
                 paged -> {
                     isWritten[0] = true;
-                    return prepare(paged, tx, decorator);
+                    return prepare(paged, tx, queues, decorator);
                 },
                 useFlowControl);
         if (credits >= 0 && !isWritten[0]) {
             var addresses = new ArrayList<>(addressesThatDropped(message));
             addresses.add(getAddress());
             message.setUserContext(DroppedAt.class, new DroppedAt(addresses));
+        } else if (credits < 0) {
+            markCopy(tx, queues);
         }
         if (!message.isLargeMessage()) {
             // Artemis would also drop the message for the other addresses that match, which are not full.
@@ -170,10 +175,36 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
      * Decorates the message and registers it as a paged send. Artemis calls this only for a message that it is about to
      * page.
      */
-    private Message prepare(Message message, @Nullable Transaction tx, @Nullable Function<Message, Message> decorator) {
+    private Message prepare(
+            Message message,
+            @Nullable Transaction tx,
+            RouteContextList targets,
+            @Nullable Function<Message, Message> decorator) {
         var paged = decorator == null ? message : decorator.apply(message);
         pagedSends.add(paged.getMessageID(), tx, getStorageManager().getContext());
+        markCopy(tx, targets);
+        reportPaged(paged, tx, targets.getDurableQueues());
+        reportPaged(paged, tx, targets.getNonDurableQueues());
         return paged;
+    }
+
+    /** An event for a mirror is not a copy, although it is routed in the transaction of an acknowledgement. */
+    private static void markCopy(@Nullable Transaction tx, RouteContextList targets) {
+        var durable = targets.getDurableQueues();
+        var isCopy = durable.isEmpty()
+                ? !targets.getNonDurableQueues().isEmpty()
+                : !durable.get(0).isMirrorController();
+        if (tx != null && isCopy) {
+            RoutedCopy.mark(tx);
+        }
+    }
+
+    private static void reportPaged(Message message, @Nullable Transaction tx, List<Queue> targets) {
+        for (var queue : targets) {
+            if (queue instanceof PagingObserver observer) {
+                observer.paged(message.getMessageID(), tx);
+            }
+        }
     }
 
     @Override

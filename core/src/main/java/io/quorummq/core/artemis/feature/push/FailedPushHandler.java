@@ -4,10 +4,12 @@ package io.quorummq.core.artemis.feature.push;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.trace.TraceStage;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -59,6 +61,7 @@ final class FailedPushHandler {
             return deadLetters.move(queue, ref, target.get(), reason, false) ? Outcome.KEPT : Outcome.STAYS;
         }
         queue.trace().announceRemoval(ref, TraceStage.DELETED, reason);
+        RemovalReasons.state(ref, MessageEnd.PUSH_FAILED);
         queue.acknowledge(null, ref, AckReason.KILLED, null, false);
         warn(queue, reason);
         return Outcome.LOST;

@@ -42,6 +42,7 @@ final class DelayRouting implements SendStep {
     private final DelayDestinations destinations;
     private final BucketRegistry buckets;
     private final DelayIndex index;
+    private final BucketAccounting accounting;
     private final DeliveryPlanner planner;
     private final long memoryBytes;
     private final InstantSource clock;
@@ -65,6 +66,7 @@ final class DelayRouting implements SendStep {
         this.destinations = destinations;
         this.buckets = buckets;
         this.index = index;
+        this.accounting = new BucketAccounting(index, destinations, planner);
         this.planner = planner;
         this.memoryBytes = memoryBytes;
         this.clock = clock;
@@ -205,7 +207,7 @@ final class DelayRouting implements SendStep {
 
     private void arrived(BucketQueue bucket, DelayTicket ticket, Message message) {
         var wake = planner.wakeTime(ticket, message);
-        index.add(bucket.bucket(), planner.liveQueueIds(ticket), wake);
+        accounting.sent(bucket.bucket(), ticket, wake);
         if (wake - clock.millis() < URGENT_MILLIS) {
             onUrgent.run();
         }

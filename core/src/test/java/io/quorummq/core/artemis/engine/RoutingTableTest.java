@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * A dot marks a case that cannot occur. A missing target cannot be auto-created, and a purging one has
  * {@code purge-on-no-consumers}. The copying divert gets an AMQP message, whose copy is still meant for a queue.
+ * A cell has two results where a core client may learn from its flow control that the address is full.
  */
 @Tag("slow")
 final class RoutingTableTest {
@@ -37,11 +38,11 @@ final class RoutingTableTest {
             CORE               stored     rejected   -disabled  -filter    -purged    -full      rejected   -nobody
             CORE_PREFIX        stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
             CORE_QUALIFIED     stored     rejected   -disabled  -filter    -purged    -full      rejected   dead
-            CORE_WRONG_QUEUE   dead       rejected   dead       dead       dead       dead       rejected   rejected
+            CORE_WRONG_QUEUE   dead       rejected   dead       dead       dead       dead       dead|rejected rejected
             JMS                stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
             JMS_PREFIX         stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
             JMS_QUALIFIED      stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
-            JMS_WRONG_QUEUE    dead       rejected   dead       dead       dead       dead       dead       rejected
+            JMS_WRONG_QUEUE    dead       rejected   dead       dead       dead       dead       dead|rejected rejected
             JMS_TRANSACTION    stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
             AMQP               stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
             AMQP_PREFIX        stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
@@ -184,7 +185,7 @@ final class RoutingTableTest {
                                 RoutingClients.soon()
                                         .untilAsserted(() -> assertThat(routing.result())
                                                 .as(name)
-                                                .isEqualTo(row[column]));
+                                                .matches(row[column]));
                             });
                         }));
     }

@@ -118,19 +118,19 @@
                 <quorummq.test.storage>io.quorummq.replication.artemis.SingleNodeStorage</quorummq.test.storage>
               </systemPropertyVariables>
               <includes>
-                <include>io/quorummq/core/artemis/engine/GateCrashTest.java</include>
-                <include>io/quorummq/core/artemis/engine/GateFailureTest.java</include>
-                <include>io/quorummq/core/artemis/engine/JmsContractTest.java</include>
-                <include>io/quorummq/core/artemis/engine/LeaseTest.java</include>
-                <include>io/quorummq/core/artemis/engine/MessageMoveTest.java</include>
-                <include>io/quorummq/core/artemis/engine/OutboxTest.java</include>
-                <include>io/quorummq/core/artemis/engine/AutoCreatedQueueTest.java</include>
-                <include>io/quorummq/core/artemis/engine/PagingBudgetTest.java</include>
+                <include>io/quorummq/core/artemis/queue/gate/GateCrashTest.java</include>
+                <include>io/quorummq/core/artemis/queue/gate/GateFailureTest.java</include>
+                <include>io/quorummq/core/artemis/protocol/JmsContractTest.java</include>
+                <include>io/quorummq/core/artemis/queue/lease/LeaseTest.java</include>
+                <include>io/quorummq/core/artemis/feature/management/MessageMoveTest.java</include>
+                <include>io/quorummq/core/artemis/feature/outbox/OutboxTest.java</include>
+                <include>io/quorummq/core/artemis/queue/catalog/AutoCreatedQueueTest.java</include>
+                <include>io/quorummq/core/artemis/storage/paging/PagingBudgetTest.java</include>
                 <include>io/quorummq/core/artemis/engine/RestartTest.java</include>
-                <include>io/quorummq/core/artemis/engine/RewindModelTest.java</include>
-                <include>io/quorummq/core/artemis/engine/RewindTest.java</include>
-                <include>io/quorummq/core/artemis/engine/SendOnceTest.java</include>
-                <include>io/quorummq/core/artemis/engine/TopicTest.java</include>
+                <include>io/quorummq/core/artemis/feature/rewind/RewindModelTest.java</include>
+                <include>io/quorummq/core/artemis/feature/rewind/RewindTest.java</include>
+                <include>io/quorummq/core/artemis/storage/commit/SendOnceTest.java</include>
+                <include>io/quorummq/core/artemis/feature/topic/TopicTest.java</include>
               </includes>
               <reportsDirectory>${project.build.directory}/surefire-reports-engine</reportsDirectory>
             </configuration>

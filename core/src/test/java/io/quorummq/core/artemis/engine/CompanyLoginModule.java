@@ -20,10 +20,10 @@ import org.apache.activemq.artemis.spi.core.security.jaas.UserPrincipal;
 
 /** An application's own login module. Its directory is shared by the process, and only one test class uses it. */
 public final class CompanyLoginModule implements LoginModule {
-    static final String PASSWORD = "company-password";
-    static final Map<String, Set<String>> GROUPS = new ConcurrentHashMap<>();
-    static final Set<String> ASKED = ConcurrentHashMap.newKeySet();
-    static volatile CompletableFuture<Void> thaw = CompletableFuture.completedFuture(null);
+    public static final String PASSWORD = "company-password";
+    public static final Map<String, Set<String>> GROUPS = new ConcurrentHashMap<>();
+    public static final Set<String> ASKED = ConcurrentHashMap.newKeySet();
+    public static volatile CompletableFuture<Void> thaw = CompletableFuture.completedFuture(null);
 
     private Subject subject;
     private CallbackHandler handler;

@@ -8,7 +8,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 
 /** Counts the reads of files in this process, with the JDK's flight recorder. */
-final class FileReads {
+public final class FileReads {
     private static final String FILE_READ = "jdk.FileRead";
 
     private FileReads() {}
@@ -17,7 +17,7 @@ final class FileReads {
      * Returns how often files with this name suffix were read while the action ran. Only files below the directory
      * count, because other tests run concurrently in this process.
      */
-    static long count(Path directory, String suffix, Action action) throws Exception {
+    public static long count(Path directory, String suffix, Action action) throws Exception {
         var events = Files.createTempFile("file-reads", ".jfr");
         try (var recording = new Recording()) {
             recording.enable(FILE_READ).withThreshold(Duration.ZERO).withoutStackTrace();
@@ -36,7 +36,8 @@ final class FileReads {
         }
     }
 
-    interface Action {
+    /** The work whose reads are measured. */
+    public interface Action {
         void run() throws Exception;
     }
 }

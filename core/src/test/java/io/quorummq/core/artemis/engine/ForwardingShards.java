@@ -26,22 +26,23 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Two engines that share the default tenant and forward to each other. The owner has the names that begin with "far". */
-final class ForwardingShards implements AutoCloseable {
-    final TestEngine owner;
-    TestEngine source;
+public final class ForwardingShards implements AutoCloseable {
+    public final TestEngine owner;
+    public TestEngine source;
 
     /** The batches that the source has sent. */
-    final List<byte[]> batches = new CopyOnWriteArrayList<>();
+    public final List<byte[]> batches = new CopyOnWriteArrayList<>();
 
-    volatile Network network = Network.WORKING;
+    public volatile Network network = Network.WORKING;
 
-    enum Network {
+    /** The state of the network between the shards. */
+    public enum Network {
         WORKING,
         LOSING_REQUESTS,
         LOSING_RESPONSES
     }
 
-    ForwardingShards(Path directory, Function<Path, TestEngine> engines) throws IOException {
+    public ForwardingShards(Path directory, Function<Path, TestEngine> engines) throws IOException {
         owner = spread(
                 engines.apply(Files.createDirectory(directory.resolve("owner"))).asShard(1));
         owner.credentials().put(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.withNear("far"));
@@ -55,13 +56,13 @@ final class ForwardingShards implements AutoCloseable {
         return engine;
     }
 
-    void restart(TestEngine engine) {
+    public void restart(TestEngine engine) {
         engine.restart();
         connect();
     }
 
     /** Replaces the source with an engine that has none of its data. */
-    void replaceSource(TestEngine empty) {
+    public void replaceSource(TestEngine empty) {
         source.close();
         source = spread(empty);
         connect();
@@ -107,7 +108,7 @@ final class ForwardingShards implements AutoCloseable {
     }
 
     /** Waits until both engines have forwarded everything. */
-    void awaitForwarded() {
+    public void awaitForwarded() {
         await().pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> {
@@ -117,7 +118,7 @@ final class ForwardingShards implements AutoCloseable {
     }
 
     /** Waits until an outbox of the source reports an error that contains the text, and returns that outbox. */
-    OutboxStatus awaitError(String text) {
+    public OutboxStatus awaitError(String text) {
         return await().pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofSeconds(30))
                 .until(
@@ -129,7 +130,7 @@ final class ForwardingShards implements AutoCloseable {
     }
 
     /** Sends text messages from the source in one transaction. */
-    void send(String queue, List<String> bodies) throws JMSException {
+    public void send(String queue, List<String> bodies) throws JMSException {
         try (var connection = source.core()) {
             var session = connection.createSession(true, Session.SESSION_TRANSACTED);
             send(session, queue, bodies);
@@ -137,7 +138,7 @@ final class ForwardingShards implements AutoCloseable {
         }
     }
 
-    static void send(Session session, String queue, List<String> bodies) throws JMSException {
+    public static void send(Session session, String queue, List<String> bodies) throws JMSException {
         var producer = session.createProducer(session.createQueue(queue));
         for (var body : bodies) {
             producer.send(session.createTextMessage(body));
@@ -145,7 +146,7 @@ final class ForwardingShards implements AutoCloseable {
     }
 
     /** Receives all messages of one of the owner's queues, which must have at least the given number. */
-    List<String> drain(String queue, int atLeast) throws JMSException {
+    public List<String> drain(String queue, int atLeast) throws JMSException {
         var bodies = new ArrayList<String>();
         await().pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofSeconds(30))
@@ -162,7 +163,7 @@ final class ForwardingShards implements AutoCloseable {
         return bodies;
     }
 
-    static List<String> numbered(String prefix, int count) {
+    public static List<String> numbered(String prefix, int count) {
         return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
     }
 

@@ -16,24 +16,24 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
 /** A STOMP client on a bare socket, for tests that control the first bytes of a connection. */
-final class GatewayClient implements AutoCloseable {
-    static final String CONNECT = "CONNECT\naccept-version:1.2\nhost:test\nlogin:%s\npasscode:%s\n\n\0"
+public final class GatewayClient implements AutoCloseable {
+    public static final String CONNECT = "CONNECT\naccept-version:1.2\nhost:test\nlogin:%s\npasscode:%s\n\n\0"
             .formatted(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey());
 
     private Socket socket;
 
-    GatewayClient(Gateway gateway, String acceptor) throws IOException {
+    public GatewayClient(Gateway gateway, String acceptor) throws IOException {
         this(gateway.port(acceptor).orElseThrow());
     }
 
-    GatewayClient(int port) throws IOException {
+    public GatewayClient(int port) throws IOException {
         socket = new Socket(GatewayCluster.HOST, port);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout((int) GatewayCluster.PATIENCE.toMillis());
     }
 
     /** Continues with TLS, and requests the host name {@code broker.example}. */
-    GatewayClient startTls(SSLContext context) throws IOException {
+    public GatewayClient startTls(SSLContext context) throws IOException {
         var tls = (SSLSocket)
                 context.getSocketFactory().createSocket(socket, GatewayCluster.HOST, socket.getPort(), true);
         var parameters = tls.getSSLParameters();
@@ -43,22 +43,22 @@ final class GatewayClient implements AutoCloseable {
         return this;
     }
 
-    GatewayClient write(String bytes) throws IOException {
+    public GatewayClient write(String bytes) throws IOException {
         socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
         return this;
     }
 
-    GatewayClient login() throws IOException {
+    public GatewayClient login() throws IOException {
         write(CONNECT).requireConnected();
         return this;
     }
 
-    void requireConnected() throws IOException {
+    public void requireConnected() throws IOException {
         assertThat(read()).startsWith("CONNECTED");
     }
 
     /** Reads up to the end of a frame or of the connection. */
-    String read() throws IOException {
+    public String read() throws IOException {
         var text = new StringBuilder();
         try {
             for (int next; (next = socket.getInputStream().read()) > 0; ) {
@@ -73,15 +73,15 @@ final class GatewayClient implements AutoCloseable {
     }
 
     /** Asserts that the connection ends without further data. */
-    void requireClosed() throws IOException {
+    public void requireClosed() throws IOException {
         assertThat(read()).isEmpty();
     }
 
-    String address() {
+    public String address() {
         return GatewayCluster.HOST + ":" + socket.getLocalPort();
     }
 
-    Socket socket() {
+    public Socket socket() {
         return socket;
     }
 

@@ -24,9 +24,9 @@ import org.awaitility.core.ThrowingRunnable;
  * The gateways of a leader and a follower, and an engine behind the leader's. Both have an acceptor named {@code all},
  * and start by holding connections.
  */
-final class GatewayCluster implements AutoCloseable {
-    static final String HOST = "127.0.0.1";
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+public final class GatewayCluster implements AutoCloseable {
+    public static final String HOST = "127.0.0.1";
+    public static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final String ALL = acceptor("all", "protocols=CORE,AMQP,STOMP,MQTT");
     private static final MemoryBudget BUDGET = new MemoryBudget(1L << 30);
@@ -41,11 +41,11 @@ final class GatewayCluster implements AutoCloseable {
     private TestEngine engine;
 
     /** Creates a cluster without node certificates. */
-    GatewayCluster(Path home, String... moreAcceptors) throws Exception {
+    public GatewayCluster(Path home, String... moreAcceptors) throws Exception {
         this(home, null, String.join("", moreAcceptors));
     }
 
-    GatewayCluster(Path home, TestAuthority nodes, String moreAcceptors) throws Exception {
+    public GatewayCluster(Path home, TestAuthority nodes, String moreAcceptors) throws Exception {
         this.home = home;
         this.acceptors = ALL + moreAcceptors;
         leader = member("n1", id, nodes == null ? null : nodes.context(nodes.issue("n1")));
@@ -53,19 +53,19 @@ final class GatewayCluster implements AutoCloseable {
     }
 
     /** Returns an acceptor element. Each gateway replaces the port with a free one. */
-    static String acceptor(String name, String options) {
+    public static String acceptor(String name, String options) {
         return "<acceptor name='%s'>tcp://%s:1?%s</acceptor>".formatted(name, HOST, options);
     }
 
     /** Adds a gateway with the cluster's acceptors and a relay port. */
-    Gateway member(String nodeId, UUID clusterId, SSLContext tls) throws IOException {
+    public Gateway member(String nodeId, UUID clusterId, SSLContext tls) throws IOException {
         var gateway = gateway(BUDGET, "");
         gateway.openRelayPort(new RelaySettings(nodeId, clusterId, HOST, 0, tls == null ? null : () -> tls));
         return gateway;
     }
 
     /** Adds a gateway without a relay port. */
-    Gateway gateway(MemoryBudget budget, String moreAcceptors) throws IOException {
+    public Gateway gateway(MemoryBudget budget, String moreAcceptors) throws IOException {
         var xml = "<configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'><acceptors>" + acceptors
                 + moreAcceptors + "</acceptors></core></configuration>";
         while (xml.contains(":1?")) {
@@ -79,55 +79,55 @@ final class GatewayCluster implements AutoCloseable {
     }
 
     /** Starts the engine and routes both gateways to it. */
-    GatewayCluster serve() {
+    public GatewayCluster serve() {
         leader.route(Route.LOCAL);
         follower.route(toLeader());
         engine = startEngine(leader, 0, home);
         return this;
     }
 
-    TestEngine startEngine(Gateway gateway, int shard, Path directory) {
+    public TestEngine startEngine(Gateway gateway, int shard, Path directory) {
         return TestEngine.behind(
                 gateway, shard, directory, xml -> xml.replaceFirst("<acceptor .*</acceptor>", acceptors));
     }
 
-    Route toLeader() {
+    public Route toLeader() {
         return Route.relay(HOST, leader.relayPort().orElseThrow());
     }
 
-    UUID id() {
+    public UUID id() {
         return id;
     }
 
-    Gateway leader() {
+    public Gateway leader() {
         return leader;
     }
 
-    Gateway follower() {
+    public Gateway follower() {
         return follower;
     }
 
-    Gateway node(boolean isFollower) {
+    public Gateway node(boolean isFollower) {
         return isFollower ? follower : leader;
     }
 
-    TestEngine engine() {
+    public TestEngine engine() {
         return engine;
     }
 
     /** Advances the time of the gateways, which otherwise stands still. */
-    void advance(Duration time) {
+    public void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
     }
 
-    static void until(Callable<Boolean> condition) {
+    public static void until(Callable<Boolean> condition) {
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))
                 .atMost(PATIENCE)
                 .until(condition);
     }
 
-    static void eventually(ThrowingRunnable assertion) {
+    public static void eventually(ThrowingRunnable assertion) {
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))
                 .atMost(PATIENCE)

@@ -22,13 +22,15 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.awaitility.core.ConditionFactory;
 
 /**
  * A queue for tests of ordered groups. A message's body names its group: {@code a1} and {@code a2} belong to the group
  * {@code a}, and a body of only digits has no group.
  */
-final class GroupedQueue {
+public final class GroupedQueue {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final TestEngine engine;
@@ -36,55 +38,60 @@ final class GroupedQueue {
     private final boolean isPaged;
     private final Map<String, Delivery> received = new HashMap<>();
 
-    GroupedQueue(TestEngine engine, String name, boolean isPaged, QueueAttributes attributes) {
+    public GroupedQueue(TestEngine engine, String name, boolean isPaged, QueueAttributes attributes) {
         this.engine = engine;
         this.name = name;
         this.isPaged = isPaged;
         engine.create(name, attributes);
     }
 
-    static QueueAttributes ordered(QueueAttributes attributes, boolean isOn) {
+    public static QueueAttributes ordered(QueueAttributes attributes, boolean isOn) {
         return AttributeChanges.none()
                 .with(QueueAttribute.ORDERED_GROUPS, isOn ? 1 : 0)
                 .applyTo(attributes, Limits.DEFAULT);
     }
 
-    static String groupOf(String body) {
+    public static String groupOf(String body) {
         return body.replaceAll("\\d+$", "");
     }
 
-    static ConditionFactory soon() {
+    public static ConditionFactory soon() {
         return await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))
                 .atMost(PATIENCE);
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
-    QueueRecord record() {
+    public QueueRecord record() {
         return engine.find(name);
     }
 
-    GateQueue gate() {
+    /** Returns the check of a new monitor for this queue. */
+    public Supplier<Optional<String>> blockedGroupWarnings() {
+        return new BlockedGroupMonitor(engine.server(), () -> List.of(gate()))::check;
+    }
+
+    public GateQueue gate() {
         return engine.gate(name);
     }
 
-    QueueCounts counts() {
+    public QueueCounts counts() {
         return engine.counts(name);
     }
 
-    void setOrdered(boolean isOn) {
+    public void setOrdered(boolean isOn) {
         now(engine.broker().update(record(), ordered(record().attributes(), isOn)));
     }
 
-    void send(String... bodies) throws Exception {
+    public void send(String... bodies) throws Exception {
         send(producer -> {}, bodies);
     }
 
     /** Sends the messages over JMS in one transaction. */
-    void send(ProtocolTestClients.ProducerCustomizer settings, String... bodies) throws Exception {
+    public void send(ProtocolTestClients.ProducerCustomizer settings, String... bodies) throws Exception {
         if (isPaged) {
             gate().getPagingStore().startPaging();
         }
@@ -99,7 +106,7 @@ final class GroupedQueue {
         }
     }
 
-    static void send(Session session, MessageProducer producer, String body) throws JMSException {
+    public static void send(Session session, MessageProducer producer, String body) throws JMSException {
         var message = session.createTextMessage(body);
         if (!groupOf(body).isEmpty()) {
             message.setStringProperty("JMSXGroupID", groupOf(body));
@@ -108,14 +115,14 @@ final class GroupedQueue {
     }
 
     /** Leases the messages that are available now or become available within the wait time. */
-    List<String> receive(int max, Duration wait) {
+    public List<String> receive(int max, Duration wait) {
         var deliveries = engine.receiveFrom(name, max, wait);
         deliveries.forEach(delivery -> received.put(delivery.body(), delivery));
         return deliveries.stream().map(Delivery::body).toList();
     }
 
     /** Leases the given messages and checks that no other message is available. */
-    void expect(String... bodies) {
+    public void expect(String... bodies) {
         var all = new ArrayList<String>();
         while (all.size() < bodies.length) {
             var batch = receive(16, PATIENCE);
@@ -126,21 +133,21 @@ final class GroupedQueue {
         assertThat(all).containsExactly(bodies);
     }
 
-    void expectHeldBack(long count) {
+    public void expectHeldBack(long count) {
         soon().untilAsserted(() -> assertThat(counts().heldBack()).isEqualTo(count));
     }
 
-    Delivery delivery(String body) {
+    public Delivery delivery(String body) {
         assertThat(received).containsKey(body);
         return received.get(body);
     }
 
-    void delete(String... bodies) {
+    public void delete(String... bodies) {
         var handles = Arrays.stream(bodies).map(body -> delivery(body).handle()).toList();
         assertThat(now(engine.broker().deleteLeased(record(), handles))).isEmpty();
     }
 
-    void release(String body, Duration delay) {
+    public void release(String body, Duration delay) {
         assertThat(now(engine.broker()
                         .leases(record())
                         .release(List.of(delivery(body).handle()), delay)))
@@ -148,7 +155,7 @@ final class GroupedQueue {
     }
 
     /** Leases and deletes the messages one after another, and checks that each is the only one available. */
-    void expectOneByOne(String... bodies) {
+    public void expectOneByOne(String... bodies) {
         for (var body : bodies) {
             assertThat(receive(16, PATIENCE)).containsExactly(body);
             delete(body);

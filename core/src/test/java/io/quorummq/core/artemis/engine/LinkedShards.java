@@ -17,20 +17,21 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Engines that share the default tenant and reach each other's queues. Shard N has the names that begin with the Nth prefix. */
-final class LinkedShards implements AutoCloseable {
+public final class LinkedShards implements AutoCloseable {
     private final List<TestEngine> engines = new ArrayList<>();
 
     private final Tenant tenant;
 
     /** Decides what happens to a request between two shards. */
-    volatile Network network = (from, to, request, deliver) -> deliver.get();
+    public volatile Network network = (from, to, request, deliver) -> deliver.get();
 
-    interface Network {
+    /** Carries a request between two shards. */
+    public interface Network {
         CompletableFuture<byte[]> carry(int from, int to, byte[] request, Supplier<CompletableFuture<byte[]>> deliver);
     }
 
     /** Links running engines. The test's credential is served by the first, which is shard 0 and has all other names. */
-    LinkedShards(List<TestEngine> running, String... prefixes) {
+    public LinkedShards(List<TestEngine> running, String... prefixes) {
 
         var record = new Tenant(TenantName.DEFAULT, Map.of(), 1, 0).withSpread(true);
         for (var shard = 1; shard <= prefixes.length; shard++) {
@@ -44,7 +45,7 @@ final class LinkedShards implements AutoCloseable {
     }
 
     /** Starts an engine for shard 0 and one for each prefix. */
-    static LinkedShards start(Path directory, Function<Path, TestEngine> factory, String... prefixes)
+    public static LinkedShards start(Path directory, Function<Path, TestEngine> factory, String... prefixes)
             throws IOException {
         var running = new ArrayList<TestEngine>();
         for (var shard = 0; shard <= prefixes.length; shard++) {
@@ -54,7 +55,7 @@ final class LinkedShards implements AutoCloseable {
         return new LinkedShards(running, prefixes);
     }
 
-    TestEngine shard(int number) {
+    public TestEngine shard(int number) {
         return engines.get(number);
     }
 

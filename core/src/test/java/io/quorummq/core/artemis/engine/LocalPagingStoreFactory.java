@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A paging store factory that keeps Artemis' own page files on the local disk and uses the engine's paging stores. */
-final class LocalPagingStoreFactory extends PagingStoreFactoryNIO {
+public final class LocalPagingStoreFactory extends PagingStoreFactoryNIO {
     private static final Logger LOG = LoggerFactory.getLogger(LocalPagingStoreFactory.class);
 
     private final Storage.Engine engine;
 
-    LocalPagingStoreFactory(Storage.Engine engine) {
+    public LocalPagingStoreFactory(Storage.Engine engine) {
         super(
                 engine.server().getStorageManager(),
                 engine.server().getConfiguration().getPagingLocation(),

@@ -14,7 +14,7 @@ import org.apache.activemq.artemis.core.server.impl.FileLockNodeManager;
 /**
  * A storage implementation that uses Artemis' own files on the local disk, for testing the engine without replication.
  */
-final class LocalStorage implements Storage {
+public final class LocalStorage implements Storage {
     @Override
     public StorageManager storageManager(Engine engine) {
         var server = engine.server();

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** A test fixture that runs an engine with MQTT enabled and manages the clients of one test. */
-final class MqttTestFixture implements AutoCloseable {
-    final OffsetClock clock = new OffsetClock(InstantSource.system());
-    final TestEngine engine;
+public final class MqttTestFixture implements AutoCloseable {
+    public final OffsetClock clock = new OffsetClock(InstantSource.system());
+    public final TestEngine engine;
     private final List<RawMqttClient> clients = new ArrayList<>();
 
-    MqttTestFixture(Path home, UnaryOperator<String> edit) {
+    public MqttTestFixture(Path home, UnaryOperator<String> edit) {
         engine = TestEngine.withBrokerXml(
                 home,
                 clock,
@@ -27,24 +27,24 @@ final class MqttTestFixture implements AutoCloseable {
                                 "<mqtt-session-scan-interval>20</mqtt-session-scan-interval><acceptors>"));
     }
 
-    RawMqttClient connect(MqttMessageBuilders.ConnectBuilder connect) throws IOException {
+    public RawMqttClient connect(MqttMessageBuilders.ConnectBuilder connect) throws IOException {
         var client = new RawMqttClient(engine, connect);
         clients.add(client);
         return client;
     }
 
     /** Connects a client with a clean session and a broker-assigned client id. */
-    RawMqttClient connect() throws IOException {
+    public RawMqttClient connect() throws IOException {
         return connect(RawMqttClient.clean(MqttVersion.MQTT_5, ""));
     }
 
-    RawMqttClient subscriber(String filter) throws IOException {
+    public RawMqttClient subscriber(String filter) throws IOException {
         var client = connect();
         client.subscribe(filter, 1);
         return client;
     }
 
-    boolean hasQueue(String name) {
+    public boolean hasQueue(String name) {
         return engine.engine().server().locateQueue(name) != null;
     }
 

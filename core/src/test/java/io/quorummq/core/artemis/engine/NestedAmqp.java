@@ -9,10 +9,10 @@ import java.util.HexFormat;
  * Builds AMQP encodings of nested values. They are written by hand because a client library would overflow its own
  * stack.
  */
-enum NestedAmqp {
+public enum NestedAmqp {
     LISTS {
         @Override
-        byte[] of(int depth) {
+        public byte[] of(int depth) {
             var out = ByteBuffer.allocate(9 * depth + 1);
             while (out.remaining() > 1) {
                 out.put((byte) 0xd0).putInt(out.remaining() - 4).putInt(1);
@@ -22,7 +22,7 @@ enum NestedAmqp {
     },
     MAPS {
         @Override
-        byte[] of(int depth) {
+        public byte[] of(int depth) {
             var out = ByteBuffer.allocate(10 * depth + 1);
             while (out.remaining() > 1) {
                 out.put((byte) 0xd1).putInt(out.remaining() - 4).putInt(2).put(TRUE);
@@ -32,7 +32,7 @@ enum NestedAmqp {
     },
     ARRAYS {
         @Override
-        byte[] of(int depth) {
+        public byte[] of(int depth) {
             var out = ByteBuffer.allocate(9 * depth + 2);
             while (out.remaining() > 2) {
                 out.put((byte) 0xf0).putInt(out.remaining() - 4).putInt(1);
@@ -42,29 +42,29 @@ enum NestedAmqp {
     },
     DESCRIBED {
         @Override
-        byte[] of(int depth) {
+        public byte[] of(int depth) {
             return hex("005301".repeat(depth) + "40");
         }
     },
     DESCRIPTORS {
         @Override
-        byte[] of(int depth) {
+        public byte[] of(int depth) {
             return hex("00".repeat(depth) + "40".repeat(depth + 1));
         }
     };
 
-    static final String ANNOTATIONS = "005372";
-    static final String PROPERTIES = "005374";
-    static final String VALUE = "005377";
-    static final String FOOTER = "005378";
+    public static final String ANNOTATIONS = "005372";
+    public static final String PROPERTIES = "005374";
+    public static final String VALUE = "005377";
+    public static final String FOOTER = "005378";
 
     private static final byte NULL = 0x40;
     private static final byte TRUE = 0x41;
 
-    abstract byte[] of(int depth);
+    public abstract byte[] of(int depth);
 
     /** Returns 90 KB that decode to 200 million values, using arrays whose elements take no bytes. */
-    static byte[] hugeArrays() {
+    public static byte[] hugeArrays() {
         var arrays = 5_000;
         var out = ByteBuffer.allocate(90_000);
         out.put((byte) 0xd0).putInt(out.remaining() - 4).putInt(arrays + 1);
@@ -75,7 +75,7 @@ enum NestedAmqp {
     }
 
     /** Returns a section whose map contains only the given value. */
-    static byte[] mapSection(String section, byte[] value) {
+    public static byte[] mapSection(String section, byte[] value) {
         var key = hex(section.equals(PROPERTIES) ? "a10178" : "a30178");
         var head = ByteBuffer.allocate(9)
                 .put((byte) 0xd1)
@@ -84,11 +84,11 @@ enum NestedAmqp {
         return join(hex(section), head.array(), key, value);
     }
 
-    static byte[] hex(String digits) {
+    public static byte[] hex(String digits) {
         return HexFormat.of().parseHex(digits);
     }
 
-    static byte[] join(byte[]... parts) {
+    public static byte[] join(byte[]... parts) {
         var out = new ByteArrayOutputStream();
         for (var part : parts) {
             out.writeBytes(part);

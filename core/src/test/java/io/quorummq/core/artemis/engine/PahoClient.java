@@ -14,13 +14,13 @@ import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
 /** An Eclipse Paho client with a persistent session, configured as an application would use it. */
-final class PahoClient implements AutoCloseable {
+public final class PahoClient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final MqttAsyncClient client;
     private final MqttConnectOptions options = new MqttConnectOptions();
 
-    PahoClient(TestEngine engine, String clientId, Consumer<String> bodies) throws MqttException {
+    public PahoClient(TestEngine engine, String clientId, Consumer<String> bodies) throws MqttException {
         client = new MqttAsyncClient("tcp://127.0.0.1:" + engine.port(), clientId, new MemoryPersistence());
         client.setCallback(new MqttCallback() {
             @Override
@@ -45,7 +45,7 @@ final class PahoClient implements AutoCloseable {
      * Connects with retries, because Paho rejects the attempt until it has noticed that the previous connection is
      * lost.
      */
-    void reconnect() {
+    public void reconnect() {
         await().pollDelay(Duration.ZERO)
                 .atMost(PATIENCE)
                 .ignoreException(MqttException.class)
@@ -55,12 +55,12 @@ final class PahoClient implements AutoCloseable {
                 });
     }
 
-    void subscribe(String filter, int qos) throws MqttException {
+    public void subscribe(String filter, int qos) throws MqttException {
         client.subscribe(filter, qos).waitForCompletion(PATIENCE.toMillis());
     }
 
     /** Publishes without waiting for the acknowledgement. */
-    void publish(String topic, int qos, String body) throws MqttException {
+    public void publish(String topic, int qos, String body) throws MqttException {
         client.publish(topic, body.getBytes(UTF_8), qos, false);
     }
 

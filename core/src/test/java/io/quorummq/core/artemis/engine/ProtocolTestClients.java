@@ -16,34 +16,34 @@ import java.util.Map;
  * One test client for each protocol, built with the library that real users would use. All of them share the same
  * queues.
  */
-final class ProtocolTestClients implements AutoCloseable {
+public final class ProtocolTestClients implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final TestEngine engine;
     private final Map<Protocol, Connection> connections = new EnumMap<>(Protocol.class);
 
     /** The protocol of a test client: CMQ, or JMS over the core protocol or AMQP. */
-    enum Protocol {
+    public enum Protocol {
         CMQ,
         CORE,
         AMQP
     }
 
-    ProtocolTestClients(TestEngine engine) throws JMSException {
+    public ProtocolTestClients(TestEngine engine) throws JMSException {
         this.engine = engine;
         connections.put(Protocol.CORE, engine.core());
         connections.put(Protocol.AMQP, engine.amqp());
     }
 
-    Session session(Protocol protocol) throws JMSException {
+    public Session session(Protocol protocol) throws JMSException {
         return session(protocol, Session.AUTO_ACKNOWLEDGE);
     }
 
-    Session session(Protocol protocol, int mode) throws JMSException {
+    public Session session(Protocol protocol, int mode) throws JMSException {
         return connection(protocol).createSession(mode == Session.SESSION_TRANSACTED, mode);
     }
 
-    Connection connection(Protocol protocol) {
+    public Connection connection(Protocol protocol) {
         var connection = connections.get(protocol);
         if (connection == null) {
             throw new IllegalArgumentException("no JMS client speaks " + protocol);
@@ -52,7 +52,7 @@ final class ProtocolTestClients implements AutoCloseable {
     }
 
     /** Sends a text message. For CMQ, the queue must already exist. */
-    void send(Protocol protocol, String queue, String text) throws JMSException {
+    public void send(Protocol protocol, String queue, String text) throws JMSException {
         if (protocol == Protocol.CMQ) {
             engine.sendTo(queue, text, Duration.ZERO);
         } else {
@@ -61,11 +61,11 @@ final class ProtocolTestClients implements AutoCloseable {
     }
 
     /** Sends a message that is created from a JMS session. */
-    Message send(Protocol protocol, String queue, TestMessageFactory making) throws JMSException {
+    public Message send(Protocol protocol, String queue, TestMessageFactory making) throws JMSException {
         return send(protocol, queue, making, producer -> {});
     }
 
-    Message send(Protocol protocol, String queue, TestMessageFactory making, ProducerCustomizer setting)
+    public Message send(Protocol protocol, String queue, TestMessageFactory making, ProducerCustomizer setting)
             throws JMSException {
         try (var session = session(protocol);
                 var producer = session.createProducer(session.createQueue(queue))) {
@@ -77,13 +77,13 @@ final class ProtocolTestClients implements AutoCloseable {
     }
 
     /** Receives and deletes one text message. */
-    String receive(Protocol protocol, String queue) throws JMSException {
+    public String receive(Protocol protocol, String queue) throws JMSException {
         return protocol == Protocol.CMQ
                 ? receiveCmq(queue).body()
                 : receiveJms(protocol, queue, TextMessage.class).getText();
     }
 
-    Delivery receiveCmq(String queue) {
+    public Delivery receiveCmq(String queue) {
         var received = engine.receiveFrom(queue, 1, PATIENCE);
         if (received.isEmpty()) {
             throw new AssertionError("nothing came out of " + queue);
@@ -92,7 +92,7 @@ final class ProtocolTestClients implements AutoCloseable {
         return received.get(0);
     }
 
-    <M extends Message> M receiveJms(Protocol protocol, String queue, Class<M> kind) throws JMSException {
+    public <M extends Message> M receiveJms(Protocol protocol, String queue, Class<M> kind) throws JMSException {
         try (var session = session(protocol);
                 var consumer = session.createConsumer(session.createQueue(queue))) {
             var message = consumer.receive(PATIENCE.toMillis());
@@ -104,7 +104,7 @@ final class ProtocolTestClients implements AutoCloseable {
     }
 
     /** Returns whether a JMS consumer receives nothing within a short wait. */
-    boolean isEmpty(Protocol protocol, String queue) throws JMSException {
+    public boolean isEmpty(Protocol protocol, String queue) throws JMSException {
         try (var session = session(protocol);
                 var consumer = session.createConsumer(session.createQueue(queue))) {
             return consumer.receive(200) == null;
@@ -120,13 +120,13 @@ final class ProtocolTestClients implements AutoCloseable {
 
     /** Creates a message with the given session's JMS provider. */
     @FunctionalInterface
-    interface TestMessageFactory {
+    public interface TestMessageFactory {
         Message make(Session session) throws JMSException;
     }
 
     /** Configures a producer before it sends. */
     @FunctionalInterface
-    interface ProducerCustomizer {
+    public interface ProducerCustomizer {
         void set(MessageProducer producer) throws JMSException;
     }
 }

@@ -34,13 +34,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An MQTT client that sends only the packets that a test asks for, so that it can stop at any step of an exchange. */
-final class RawMqttClient implements AutoCloseable {
+public final class RawMqttClient implements AutoCloseable {
     private final Socket socket;
     private final EmbeddedChannel codec = new EmbeddedChannel(MqttEncoder.INSTANCE, new MqttDecoder(100 << 20));
     private final ArrayDeque<MqttPublishMessage> early = new ArrayDeque<>();
     private final MqttConnAckMessage connAck;
 
-    RawMqttClient(TestEngine engine, MqttMessageBuilders.ConnectBuilder connect) throws IOException {
+    public RawMqttClient(TestEngine engine, MqttMessageBuilders.ConnectBuilder connect) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), engine.port());
         socket.setSoTimeout(30_000);
         socket.setTcpNoDelay(true);
@@ -49,13 +49,13 @@ final class RawMqttClient implements AutoCloseable {
     }
 
     /** Returns a CONNECT for a session that outlives its connection by 30 days in MQTT 5, and forever in MQTT 3. */
-    static MqttMessageBuilders.ConnectBuilder persistent(MqttVersion version, String clientId) {
+    public static MqttMessageBuilders.ConnectBuilder persistent(MqttVersion version, String clientId) {
         return clean(version, clientId)
                 .cleanSession(false)
                 .properties(property(MqttPropertyType.SESSION_EXPIRY_INTERVAL, 30 * 24 * 3600));
     }
 
-    static MqttMessageBuilders.ConnectBuilder clean(MqttVersion version, String clientId) {
+    public static MqttMessageBuilders.ConnectBuilder clean(MqttVersion version, String clientId) {
         return as(TestEngine.CREDENTIAL, MqttMessageBuilders.connect())
                 .protocolVersion(version)
                 .clientId(clientId)
@@ -63,17 +63,17 @@ final class RawMqttClient implements AutoCloseable {
                 .cleanSession(true);
     }
 
-    static MqttMessageBuilders.ConnectBuilder as(Credential user, MqttMessageBuilders.ConnectBuilder connect) {
+    public static MqttMessageBuilders.ConnectBuilder as(Credential user, MqttMessageBuilders.ConnectBuilder connect) {
         return connect.username(user.secretId()).password(user.secretKey().getBytes(UTF_8));
     }
 
-    static MqttProperties property(MqttPropertyType type, int value) {
+    public static MqttProperties property(MqttPropertyType type, int value) {
         var properties = new MqttProperties();
         properties.add(new MqttProperties.IntegerProperty(type.value(), value));
         return properties;
     }
 
-    static MqttMessageBuilders.PublishBuilder message(String topic, int qos, String body) {
+    public static MqttMessageBuilders.PublishBuilder message(String topic, int qos, String body) {
         return MqttMessageBuilders.publish()
                 .topicName(topic)
                 .qos(MqttQoS.valueOf(qos))
@@ -81,25 +81,25 @@ final class RawMqttClient implements AutoCloseable {
                 .payload(Unpooled.wrappedBuffer(body.getBytes(UTF_8)));
     }
 
-    static String body(MqttPublishMessage message) {
+    public static String body(MqttPublishMessage message) {
         return message.payload().toString(UTF_8);
     }
 
-    MqttConnectReturnCode returnCode() {
+    public MqttConnectReturnCode returnCode() {
         return connAck.variableHeader().connectReturnCode();
     }
 
-    boolean isSessionPresent() {
+    public boolean isSessionPresent() {
         assertThat(returnCode()).isEqualTo(MqttConnectReturnCode.CONNECTION_ACCEPTED);
         return connAck.variableHeader().isSessionPresent();
     }
 
-    MqttProperties connAckProperties() {
+    public MqttProperties connAckProperties() {
         return connAck.variableHeader().properties();
     }
 
     /** Subscribes and returns the granted QoS or the reason code. */
-    int subscribe(String filter, int qos) throws IOException {
+    public int subscribe(String filter, int qos) throws IOException {
         send(MqttMessageBuilders.subscribe()
                 .messageId(1)
                 .addSubscription(MqttQoS.valueOf(qos), filter)
@@ -110,7 +110,7 @@ final class RawMqttClient implements AutoCloseable {
                 .get(0);
     }
 
-    void unsubscribe(String filter) throws IOException {
+    public void unsubscribe(String filter) throws IOException {
         send(MqttMessageBuilders.unsubscribe()
                 .messageId(1)
                 .addTopicFilter(filter)
@@ -119,22 +119,22 @@ final class RawMqttClient implements AutoCloseable {
     }
 
     /** Publishes with QoS 1 and waits for PUBACK. */
-    void publish(String topic, String body) throws IOException {
+    public void publish(String topic, String body) throws IOException {
         publish(message(topic, 1, body));
     }
 
-    void publish(MqttMessageBuilders.PublishBuilder message) throws IOException {
+    public void publish(MqttMessageBuilders.PublishBuilder message) throws IOException {
         send(message.build());
         response(MqttMessageType.PUBACK);
     }
 
-    void send(MqttMessageType type, int packetId) throws IOException {
+    public void send(MqttMessageType type, int packetId) throws IOException {
         var qos = type == MqttMessageType.PUBREL ? MqttQoS.AT_LEAST_ONCE : MqttQoS.AT_MOST_ONCE;
         send(new MqttMessage(
                 new MqttFixedHeader(type, false, qos, false, 0), MqttMessageIdVariableHeader.from(packetId)));
     }
 
-    void send(MqttMessage packet) throws IOException {
+    public void send(MqttMessage packet) throws IOException {
         codec.writeOutbound(packet);
         ByteBuf encoded = codec.readOutbound();
         var bytes = ByteBufUtil.getBytes(encoded);
@@ -142,22 +142,22 @@ final class RawMqttClient implements AutoCloseable {
         write(bytes);
     }
 
-    void write(byte[] bytes) throws IOException {
+    public void write(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
 
     /** Returns the packet id of the next response, which must have this type. */
-    int expect(MqttMessageType type) throws IOException {
+    public int expect(MqttMessageType type) throws IOException {
         return ((MqttMessageIdVariableHeader) response(type).variableHeader()).messageId();
     }
 
-    int reasonCode(MqttMessageType type) throws IOException {
+    public int reasonCode(MqttMessageType type) throws IOException {
         return Byte.toUnsignedInt(
                 ((MqttPubReplyMessageVariableHeader) response(type).variableHeader()).reasonCode());
     }
 
     /** Returns the reason of the broker's DISCONNECT, as in {@code 0x87 text}. */
-    String disconnectReason() throws IOException {
+    public String disconnectReason() throws IOException {
         var header = (MqttReasonCodeAndPropertiesVariableHeader)
                 response(MqttMessageType.DISCONNECT).variableHeader();
         var text = header.properties().getProperty(MqttPropertyType.REASON_STRING.value());
@@ -175,14 +175,14 @@ final class RawMqttClient implements AutoCloseable {
     }
 
     /** Returns the next message without acknowledging it. */
-    MqttPublishMessage receive() throws IOException {
+    public MqttPublishMessage receive() throws IOException {
         var packet = early.isEmpty() ? read() : early.remove();
         assertThat(packet).isInstanceOf(MqttPublishMessage.class);
         return (MqttPublishMessage) packet;
     }
 
     /** Receives and acknowledges the next message, which must have QoS 0 or 1, and returns its body. */
-    String take() throws IOException {
+    public String take() throws IOException {
         var message = receive();
         if (message.fixedHeader().qosLevel() == MqttQoS.AT_LEAST_ONCE) {
             send(MqttMessageType.PUBACK, message.variableHeader().packetId());
@@ -191,7 +191,7 @@ final class RawMqttClient implements AutoCloseable {
     }
 
     /** Publishes a marker to a topic that this client has subscribed to, and takes all messages that precede it. */
-    List<String> takeAll(String topic) throws IOException {
+    public List<String> takeAll(String topic) throws IOException {
         publish(topic, "marker");
         var bodies = new ArrayList<String>();
         for (var body = take(); !body.equals("marker"); body = take()) {
@@ -201,7 +201,7 @@ final class RawMqttClient implements AutoCloseable {
     }
 
     /** Returns the next packet, or null if the broker has closed the connection. */
-    MqttMessage read() throws IOException {
+    public MqttMessage read() throws IOException {
         var buffer = new byte[64 << 10];
         while (codec.inboundMessages().isEmpty()) {
             var count = socket.getInputStream().read(buffer);
@@ -219,7 +219,7 @@ final class RawMqttClient implements AutoCloseable {
     }
 
     /** Sends DISCONNECT, and waits until the broker has processed it. */
-    void disconnect() throws IOException {
+    public void disconnect() throws IOException {
         send(MqttMessageBuilders.disconnect().build());
         socket.getInputStream().readAllBytes();
         close();

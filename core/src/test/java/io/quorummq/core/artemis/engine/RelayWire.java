@@ -12,13 +12,13 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Both sides of the relay port's handshake without TLS, for tests that take the place of a node. */
-final class RelayWire {
-    static final String NONCE = "0123456789abcdef";
+public final class RelayWire {
+    public static final String NONCE = "0123456789abcdef";
 
     private RelayWire() {}
 
     /** Sends the greeting, and returns the proof that a caller with the given cluster id would send next. */
-    static String greet(Socket socket, UUID clusterId) throws Exception {
+    public static String greet(Socket socket, UUID clusterId) throws Exception {
         write(socket, "QMQR\1" + NONCE);
         var challenge = read(socket, 49);
         assertThat(challenge).startsWith("C");
@@ -26,7 +26,7 @@ final class RelayWire {
     }
 
     /** Reads a greeting and sends a challenge that is valid for the given cluster and port. */
-    static void challenge(Socket socket, UUID clusterId, int port) throws Exception {
+    public static void challenge(Socket socket, UUID clusterId, int port) throws Exception {
         var greeting = read(socket, 21);
         write(socket, "C" + NONCE + proof(clusterId, greeting.substring(5) + NONCE + "listener", port));
     }

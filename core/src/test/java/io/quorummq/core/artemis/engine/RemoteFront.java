@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Provides the engine on which a {@link TestEngine} accepts its clients in {@link RemoteMode}. */
-final class RemoteFront {
+public final class RemoteFront {
     private RemoteFront() {}
 
     /** Starts the engine for an owner's clients, with its files below the owner's. */
-    static TestEngine of(TestEngine owner, Path home, Function<Path, TestEngine> factory) {
+    public static TestEngine of(TestEngine owner, Path home, Function<Path, TestEngine> factory) {
         try {
             var directory = Files.createDirectories(home.resolve("front"));
             var front = RemoteMode.with(false, () -> factory.apply(directory));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
 /** Sends an input after a login. The engine must end the connection when the client does, and keep serving others. */
-abstract class SessionFuzzTarget extends FuzzTarget {
+public abstract class SessionFuzzTarget extends FuzzTarget {
     /** The queues and messages that the inputs create would slow the engine down. */
     private static final int INPUTS_PER_ENGINE = 5_000;
 
@@ -25,10 +25,10 @@ abstract class SessionFuzzTarget extends FuzzTarget {
     private int inputs;
 
     /** Returns the bytes of a valid login. */
-    abstract String login();
+    public abstract String login();
 
     /** Returns the first byte of the response to that login. */
-    abstract int acceptance();
+    public abstract int acceptance();
 
     @Override
     protected void check(byte[] input) throws IOException {
@@ -56,7 +56,7 @@ abstract class SessionFuzzTarget extends FuzzTarget {
     }
 
     @AfterEach
-    void stopEngine() throws IOException {
+    public void stopEngine() throws IOException {
         if (engine != null && home != null) {
             engine.close();
             FileTrees.delete(home);

@@ -7,11 +7,11 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A test clock that either follows the system clock or is stopped, and that can be advanced. */
-final class SettableClock implements InstantSource {
+public final class SettableClock implements InstantSource {
     private final InstantSource base;
     private final AtomicLong aheadMillis = new AtomicLong();
 
-    SettableClock() {
+    public SettableClock() {
         this(InstantSource.system());
     }
 
@@ -20,7 +20,7 @@ final class SettableClock implements InstantSource {
     }
 
     /** Returns a stopped clock, on which time passes only when the test advances it. */
-    static SettableClock stopped() {
+    public static SettableClock stopped() {
         return new SettableClock(InstantSource.fixed(Instant.now()));
     }
 
@@ -29,7 +29,7 @@ final class SettableClock implements InstantSource {
         return base.instant().plusMillis(aheadMillis.get());
     }
 
-    void advance(Duration by) {
+    public void advance(Duration by) {
         aheadMillis.addAndGet(by.toMillis());
     }
 }

@@ -12,18 +12,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * A TCP proxy between a client and the engine. Closing it drops both connections without a protocol-level close, as if
  * the client had been killed.
  */
-final class TcpProxy implements AutoCloseable {
+public final class TcpProxy implements AutoCloseable {
     private final int target;
     private final ServerSocket entrance;
     private final List<Socket> ends = new CopyOnWriteArrayList<>();
 
-    TcpProxy(int target) throws IOException {
+    public TcpProxy(int target) throws IOException {
         this.target = target;
         this.entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         start(this::accept);
     }
 
-    int port() {
+    public int port() {
         return entrance.getLocalPort();
     }
 

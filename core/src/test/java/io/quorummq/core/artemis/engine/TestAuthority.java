@@ -26,21 +26,21 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A certificate authority that issues key stores for tests. */
-final class TestAuthority {
-    static final String PASSWORD = "password";
+public final class TestAuthority {
+    public static final String PASSWORD = "password";
 
     private final String name;
     private final KeyPair keys = newKeys();
     private final X509Certificate certificate;
     private int serial;
 
-    TestAuthority(String name) throws Exception {
+    public TestAuthority(String name) throws Exception {
         this.name = "CN=" + name;
         this.certificate = sign(this.name, keys, "127.0.0.1");
     }
 
     /** Returns a store with a new key and its chain, which also trusts this authority. */
-    KeyStore issue(String commonName, String ipAddress) throws Exception {
+    public KeyStore issue(String commonName, String ipAddress) throws Exception {
         var holder = newKeys();
         var store = trustStore();
         store.setKeyEntry("key", holder.getPrivate(), PASSWORD.toCharArray(), new Certificate[] {
@@ -49,11 +49,11 @@ final class TestAuthority {
         return store;
     }
 
-    KeyStore issue(String commonName) throws Exception {
+    public KeyStore issue(String commonName) throws Exception {
         return issue(commonName, "127.0.0.1");
     }
 
-    KeyStore trustStore() throws Exception {
+    public KeyStore trustStore() throws Exception {
         var store = KeyStore.getInstance("JKS");
         store.load(null, null);
         store.setCertificateEntry("authority", certificate);
@@ -61,7 +61,7 @@ final class TestAuthority {
     }
 
     /** Returns a context that trusts this authority and presents the key in the given store, if it has one. */
-    SSLContext context(KeyStore identity) throws Exception {
+    public SSLContext context(KeyStore identity) throws Exception {
         var keyManagers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keyManagers.init(identity, PASSWORD.toCharArray());
         var trustManagers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -71,7 +71,7 @@ final class TestAuthority {
         return context;
     }
 
-    static Path write(KeyStore store, Path file) throws Exception {
+    public static Path write(KeyStore store, Path file) throws Exception {
         try (var out = Files.newOutputStream(file)) {
             store.store(out, PASSWORD.toCharArray());
         }

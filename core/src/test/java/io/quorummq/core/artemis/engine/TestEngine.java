@@ -7,11 +7,14 @@ import io.quorummq.core.artemis.configuration.AppliedSettings;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.reload.ReloadPreview;
 import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.ExternalLogins;
@@ -54,6 +57,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
@@ -62,10 +66,10 @@ import org.awaitility.Awaitility;
 
 /** A real engine for tests, with files in a temporary directory and an acceptor on a free port. */
 public final class TestEngine implements AutoCloseable {
-    static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests");
-    static final QueueName ORDERS = new QueueName("orders");
+    public static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests");
+    public static final QueueName ORDERS = new QueueName("orders");
 
-    static final String PAGING = "<max-size-bytes>0</max-size-bytes><page-size-bytes>1M</page-size-bytes>";
+    public static final String PAGING = "<max-size-bytes>0</max-size-bytes><page-size-bytes>1M</page-size-bytes>";
 
     static {
         // Other test classes share this JVM, so an uncaught exception in one of their threads must not fail this test.
@@ -131,7 +135,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Starts an engine that keeps messages in memory. */
-    static TestEngine inMemory(Path home) {
+    public static TestEngine inMemory(Path home) {
         return with(home, "");
     }
 
@@ -141,34 +145,35 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Starts an engine in which every address pages from its first message. */
-    static TestEngine paging(Path home) {
+    public static TestEngine paging(Path home) {
         return with(home, PAGING);
     }
 
-    static TestEngine with(Path home, String addressSettings) {
+    public static TestEngine with(Path home, String addressSettings) {
         return with(home, addressSettings, EngineSettings.DEFAULT);
     }
 
-    static TestEngine with(Path home, String addressSettings, EngineSettings engineSettings) {
+    public static TestEngine with(Path home, String addressSettings, EngineSettings engineSettings) {
         return with(home, addressSettings, engineSettings, InstantSource.system());
     }
 
     /** Starts an engine that uses the given clock as the cluster clock. */
-    static TestEngine with(Path home, String addressSettings, EngineSettings engineSettings, InstantSource clock) {
+    public static TestEngine with(
+            Path home, String addressSettings, EngineSettings engineSettings, InstantSource clock) {
         return new TestEngine(home, addressSettings, engineSettings, clock, UnaryOperator.identity());
     }
 
     /** Starts an engine whose {@code broker.xml} is modified by the given function. */
-    static TestEngine withBrokerXml(Path home, UnaryOperator<String> edit) {
+    public static TestEngine withBrokerXml(Path home, UnaryOperator<String> edit) {
         return withBrokerXml(home, InstantSource.system(), edit);
     }
 
-    static TestEngine withBrokerXml(Path home, InstantSource clock, UnaryOperator<String> edit) {
+    public static TestEngine withBrokerXml(Path home, InstantSource clock, UnaryOperator<String> edit) {
         return new TestEngine(home, "", EngineSettings.DEFAULT, clock, edit);
     }
 
     /** Starts an engine behind a gateway that listens for an acceptor named {@code all}. */
-    static TestEngine behind(Gateway gateway, int shard, Path home, UnaryOperator<String> edit) {
+    public static TestEngine behind(Gateway gateway, int shard, Path home, UnaryOperator<String> edit) {
         return new TestEngine(home, "", EngineSettings.DEFAULT, InstantSource.system(), edit, gateway, shard);
     }
 
@@ -176,7 +181,7 @@ public final class TestEngine implements AutoCloseable {
      * Starts an engine with STOMP and MQTT enabled and with the given {@code QueuePlugin} properties, each written as
      * {@code key=value}.
      */
-    static TestEngine withLimits(Path home, String... properties) {
+    public static TestEngine withLimits(Path home, String... properties) {
         var values = Arrays.stream(properties)
                 .map(property -> property.split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
@@ -188,7 +193,7 @@ public final class TestEngine implements AutoCloseable {
                 xml -> xml.replace("CORE,AMQP", "CORE,AMQP,STOMP,MQTT"));
     }
 
-    static boolean usesLocalStorage() {
+    public static boolean usesLocalStorage() {
         return storage() instanceof LocalStorage;
     }
 
@@ -235,17 +240,17 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Applies an action to the running engine, and to each later one before it starts. */
-    void beforeEachStart(Consumer<EmbeddedArtemis> action) {
+    public void beforeEachStart(Consumer<EmbeddedArtemis> action) {
         beforeStart = action;
         action.accept(engine);
     }
 
-    void restart() {
+    public void restart() {
         restart(() -> {});
     }
 
     /** Restarts the engine and runs the action while it is stopped. */
-    void restart(Runnable meanwhile) {
+    public void restart(Runnable meanwhile) {
         stop();
         meanwhile.run();
         storage = storage();
@@ -256,13 +261,13 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Restarts the engine with a different {@code broker.xml}. */
-    void restart(UnaryOperator<String> edited) {
+    public void restart(UnaryOperator<String> edited) {
         edit = edited;
         restart();
     }
 
     /** Restarts the engine with external logins, and with a further change to its {@code broker.xml}. */
-    void restartWith(ExternalLogins logins, UnaryOperator<String> moreEdits) {
+    public void restartWith(ExternalLogins logins, UnaryOperator<String> moreEdits) {
         var before = edit;
         externalLogins = logins;
         edit = xml -> moreEdits.apply(before.apply(xml));
@@ -270,18 +275,18 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Returns what {@link #apply} would do. */
-    ReloadPreview preview(UnaryOperator<String> change) throws Exception {
+    public ReloadPreview preview(UnaryOperator<String> change) throws Exception {
         return engine.reloader().preview(forReload(nextRevision(change)));
     }
 
     /** Applies a changed copy of the engine's {@code broker.xml} as the next revision, which survives a restart. */
-    void apply(UnaryOperator<String> change) throws Exception {
+    public void apply(UnaryOperator<String> change) throws Exception {
         applied = nextRevision(change);
         engine.reloader().reload(forReload(applied));
     }
 
     /** Restarts the engine with the next revision, like a shard that had no leader when that was applied. */
-    void restartWithRevision(UnaryOperator<String> change) throws IOException {
+    public void restartWithRevision(UnaryOperator<String> change) throws IOException {
         applied = nextRevision(change);
         restart();
     }
@@ -299,13 +304,13 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Restarts the engine as that of the given shard, which has its own files. */
-    TestEngine asShard(int number) {
+    public TestEngine asShard(int number) {
         restart(() -> shard = number);
         return this;
     }
 
     /** Stops the engine and starts it again after the given time. */
-    void restartAfter(Instant time) {
+    public void restartAfter(Instant time) {
         restart(() ->
                 await().atMost(Duration.ofSeconds(30)).until(() -> Instant.now().isAfter(time)));
     }
@@ -316,39 +321,55 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Makes this engine know the other's credentials with {@code --near} for the given name. */
-    void serveLoginsOf(TestEngine other, String name) {
+    public void serveLoginsOf(TestEngine other, String name) {
         logins = id -> Optional.ofNullable(other.credentials.get(id))
                 .map(login -> login.withNear(name))
                 .orElse(null);
     }
 
     /** Returns the credentials keyed by ID. A test may modify the map at any time. */
-    Map<String, Credential> credentials() {
+    public Map<String, Credential> credentials() {
         return credentials;
     }
 
-    Broker broker() {
+    public Broker broker() {
         return engine().broker();
     }
 
     /** Returns the memory alarm, to which only the test reports measurements. */
-    MemoryAlarm alarm() {
+    public MemoryAlarm alarm() {
         return alarm;
     }
 
     /** Returns the engine, in {@link RemoteMode} once the messages that clients have sent have arrived there. */
-    EmbeddedArtemis engine() {
+    public EmbeddedArtemis engine() {
         if (front != null && front.engine.isActive() && engine.isActive()) {
             front.engine.outboxes().control().drain(TenantName.DEFAULT, Duration.ofSeconds(10));
         }
         return engine;
     }
 
-    EmbeddedArtemis running() {
+    public ActiveMQServer server() {
+        return engine().server();
+    }
+
+    public DeferredQueues deferredQueues() {
+        return engine().server().deferredQueues();
+    }
+
+    public DuplicateSendHandler repeatedSends() {
+        return engine().server().repeatedSends();
+    }
+
+    public PagingMemory pagingMemory() {
+        return engine().server().paging();
+    }
+
+    public EmbeddedArtemis running() {
         return engine;
     }
 
-    QueueRecord create(QueueAttributes attributes) {
+    public QueueRecord create(QueueAttributes attributes) {
         var created = now(broker().create(ORDERS, attributes));
         forcePaging();
         return created;
@@ -372,23 +393,23 @@ public final class TestEngine implements AutoCloseable {
         return create(QueueAttributes.DEFAULT);
     }
 
-    QueueRecord create(String queue, QueueAttributes attributes) {
+    public QueueRecord create(String queue, QueueAttributes attributes) {
         return now(broker().create(new QueueName(queue), attributes));
     }
 
-    QueueRecord find(String queue) {
+    public QueueRecord find(String queue) {
         return broker().find(new QueueName(queue)).orElseThrow();
     }
 
     /** Returns the counts after the queue's own thread has added the messages that were already confirmed. */
-    QueueCounts counts(String queue) {
+    public QueueCounts counts(String queue) {
         var record = find(queue);
         awaitExecutor(gate(record.name().address()));
         return broker().counts(record);
     }
 
     /** Waits for the queue's pending tasks. {@code flushExecutor()} waits neither for the first to start nor for the last to end. */
-    static void awaitExecutor(Queue queue) {
+    public static void awaitExecutor(Queue queue) {
         now(CompletableFuture.runAsync(() -> {}, queue.getExecutor()));
     }
 
@@ -397,12 +418,12 @@ public final class TestEngine implements AutoCloseable {
                 .get(0);
     }
 
-    List<Delivery> receiveFrom(String queue, int max, Duration wait) {
+    public List<Delivery> receiveFrom(String queue, int max, Duration wait) {
         return now(broker().receive(find(queue), max, wait));
     }
 
     /** Deletes a received message, and fails if its handle is no longer valid. */
-    void delete(String queue, Delivery delivery) {
+    public void delete(String queue, Delivery delivery) {
         var refused = now(broker().deleteLeased(find(queue), List.of(delivery.handle())));
         if (!refused.isEmpty()) {
             throw new AssertionError("the handle of " + delivery + " was refused");
@@ -413,7 +434,7 @@ public final class TestEngine implements AutoCloseable {
      * Receives and deletes messages until at least the given number have arrived, and returns their bodies, including
      * the rest of the last batch.
      */
-    List<String> take(String queue, int atLeast) {
+    public List<String> take(String queue, int atLeast) {
         var bodies = new ArrayList<String>();
         await().atMost(Duration.ofSeconds(30)).until(() -> {
             for (var delivery : receiveFrom(queue, 16, Duration.ofSeconds(1))) {
@@ -436,7 +457,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Copies an engine's directory to simulate the files that a crash at this moment would leave. */
-    static void copy(Path from, Path to) throws IOException {
+    public static void copy(Path from, Path to) throws IOException {
         List<Path> files;
         try (var walk = Files.walk(from)) {
             files = walk.filter(Files::isRegularFile).toList();
@@ -449,7 +470,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Returns whether any address has page files. */
-    boolean hasPages() throws Exception {
+    public boolean hasPages() throws Exception {
         var paging = engine.server().getPagingManager();
         for (var address : paging.getStoreNames()) {
             if (paging.getPageStore(address).getNumberOfPages() > 0) {
@@ -460,13 +481,13 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Returns the IDs of all large messages, whose bodies are stored in separate files. */
-    Set<Long> largeBodies() throws Exception {
+    public Set<Long> largeBodies() throws Exception {
         var ids = new HashSet<Long>();
         engine.server().getStorageManager().recoverLargeMessagesOnFolder(ids);
         return ids;
     }
 
-    long used(ResourceLimit limit) {
+    public long used(ResourceLimit limit) {
         return broker().limits().stream()
                 .filter(usage -> usage.limit() == limit)
                 .findAny()
@@ -474,52 +495,52 @@ public final class TestEngine implements AutoCloseable {
                 .used();
     }
 
-    int port() {
+    public int port() {
         return front == null ? port : front.port;
     }
 
-    QueueRecord orders() {
+    public QueueRecord orders() {
         return broker().find(ORDERS).orElseThrow();
     }
 
     /** Returns the queue named orders, for inspecting state that callers cannot see. */
-    GateQueue gate() {
+    public GateQueue gate() {
         return gate(ORDERS.value());
     }
 
-    GateQueue gate(String queue) {
+    public GateQueue gate(String queue) {
         return (GateQueue) engine().server().locateQueue(queue);
     }
 
     /** Compacts the journal, as Artemis does when most of its records are obsolete. */
-    void compact() throws Exception {
+    public void compact() throws Exception {
         engine.server().getStorageManager().getMessageJournal().scheduleCompactAndBlock(30_000);
     }
 
-    void send(String... bodies) {
+    public void send(String... bodies) {
         forcePaging();
         for (var body : bodies) {
             now(broker().send(orders(), List.of(new NewMessage(body, Duration.ZERO))));
         }
     }
 
-    List<Delivery> receive(int max) {
+    public List<Delivery> receive(int max) {
         return now(broker().receive(orders(), max, Duration.ZERO));
     }
 
-    List<Delivery> receive(int max, Duration wait) {
+    public List<Delivery> receive(int max, Duration wait) {
         return now(broker().receive(orders(), max, wait));
     }
 
-    static <T> T now(CompletionStage<T> stage) {
+    public static <T> T now(CompletionStage<T> stage) {
         return stage.toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
     }
 
-    Connection core() throws JMSException {
+    public Connection core() throws JMSException {
         return started(coreFactory());
     }
 
-    Connection core(String clientId) throws JMSException {
+    public Connection core(String clientId) throws JMSException {
         var factory = coreFactory();
         factory.setClientID(clientId);
         return started(factory);
@@ -529,21 +550,21 @@ public final class TestEngine implements AutoCloseable {
         return new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port());
     }
 
-    Connection compressingCore() throws JMSException {
+    public Connection compressingCore() throws JMSException {
         var factory = coreFactory();
         factory.setCompressLargeMessage(true);
         return started(factory);
     }
 
-    Connection amqp() throws JMSException {
+    public Connection amqp() throws JMSException {
         return started(new JmsConnectionFactory("amqp://127.0.0.1:" + port()));
     }
 
-    Connection amqp(String clientId) throws JMSException {
+    public Connection amqp(String clientId) throws JMSException {
         return started(new JmsConnectionFactory("amqp://127.0.0.1:" + port() + "?jms.clientID=" + clientId));
     }
 
-    XAConnection xa() throws JMSException {
+    public XAConnection xa() throws JMSException {
         var connection = new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + port())
                 .createXAConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey());
         connection.start();

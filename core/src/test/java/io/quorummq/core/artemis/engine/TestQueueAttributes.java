@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates queue attributes that differ from CMQ's defaults in one value, which may be lower than the CMQ API allows.
  */
-final class TestQueueAttributes {
+public final class TestQueueAttributes {
     private static final QueueAttributes STANDARD = QueueAttributes.DEFAULT;
 
     private TestQueueAttributes() {}
 
-    static QueueAttributes visibility(Duration timeout) {
+    public static QueueAttributes visibility(Duration timeout) {
         return of(STANDARD.maxMessages(), timeout, STANDARD.maxMessageBytes(), STANDARD.retention(), null);
     }
 
     /** Returns attributes that retain consumed messages for the given time. */
-    static QueueAttributes rewind(Duration time) {
+    public static QueueAttributes rewind(Duration time) {
         return new QueueAttributes(
                 STANDARD.maxMessages(),
                 STANDARD.pollingWait(),
@@ -31,28 +31,28 @@ final class TestQueueAttributes {
                 Optional.empty());
     }
 
-    static QueueAttributes visibility(int seconds) {
+    public static QueueAttributes visibility(int seconds) {
         return visibility(Duration.ofSeconds(seconds));
     }
 
-    static QueueAttributes visibility(int seconds, DeadLetterPolicy policy) {
+    public static QueueAttributes visibility(int seconds, DeadLetterPolicy policy) {
         return visibility(seconds).withDeadLetterPolicy(policy);
     }
 
-    static QueueAttributes maxMessageBytes(int bytes) {
+    public static QueueAttributes maxMessageBytes(int bytes) {
         return of(STANDARD.maxMessages(), STANDARD.visibilityTimeout(), bytes, STANDARD.retention(), null);
     }
 
-    static QueueAttributes maxMessages(long messages) {
+    public static QueueAttributes maxMessages(long messages) {
         return of(messages, STANDARD.visibilityTimeout(), STANDARD.maxMessageBytes(), STANDARD.retention(), null);
     }
 
-    static QueueAttributes retention(Duration retention) {
+    public static QueueAttributes retention(Duration retention) {
         return of(STANDARD.maxMessages(), STANDARD.visibilityTimeout(), STANDARD.maxMessageBytes(), retention, null);
     }
 
     /** Returns attributes with the given dead-letter policy and bodies of up to 2 MiB. */
-    static QueueAttributes deadLetters(DeadLetterPolicy policy) {
+    public static QueueAttributes deadLetters(DeadLetterPolicy policy) {
         return of(STANDARD.maxMessages(), STANDARD.visibilityTimeout(), 2 << 20, STANDARD.retention(), policy);
     }
 

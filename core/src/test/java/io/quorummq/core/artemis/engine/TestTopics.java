@@ -30,8 +30,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Provides access to the topics of a test engine as a caller with all permissions. */
-record TestTopics(TestEngine engine) {
-    CmqTopicService domain() {
+public record TestTopics(TestEngine engine) {
+    public CmqTopicService domain() {
         return new CmqTopicService(
                 engine.broker().topics(), Limits.DEFAULT, engine.broker().level(), new TopicCaller() {
                     @Override
@@ -51,25 +51,25 @@ record TestTopics(TestEngine engine) {
                 });
     }
 
-    Topic create(String topic) {
+    public Topic create(String topic) {
         return create(topic, FilterType.TAGS);
     }
 
-    Topic create(String topic, FilterType filterType) {
+    public Topic create(String topic, FilterType filterType) {
         return now(domain().create(new TopicName(topic), OptionalInt.empty(), filterType, false));
     }
 
     /** Subscribes a queue to messages that have any of the given tags, or to all messages if no tags are given. */
-    Subscription subscribe(String topic, String name, String queue, String... tags) {
+    public Subscription subscribe(String topic, String name, String queue, String... tags) {
         return subscribe(topic, name, queue, new SubscriptionFilter.ByTags(new Tags(List.of(tags))));
     }
 
-    Subscription subscribe(String topic, String name, String queue, SubscriptionFilter filter) {
+    public Subscription subscribe(String topic, String name, String queue, SubscriptionFilter filter) {
         return subscribe(topic, name, new SubscriptionTarget.QueueTarget(new QueueName(queue)), filter);
     }
 
     /** Creates a push subscription whose messages are never actually posted. */
-    Subscription subscribeHttp(String topic, String name) {
+    public Subscription subscribeHttp(String topic, String name) {
         var target = new SubscriptionTarget.HttpTarget(
                 URI.create("http://receiver.example/" + name),
                 RetryPolicy.BACKOFF_RETRY,
@@ -79,20 +79,20 @@ record TestTopics(TestEngine engine) {
         return subscribe(topic, name, target, SubscriptionFilter.ALL);
     }
 
-    Subscription subscribe(String topic, String name, SubscriptionTarget target, SubscriptionFilter filter) {
+    public Subscription subscribe(String topic, String name, SubscriptionTarget target, SubscriptionFilter filter) {
         return now(domain().subscribe(new TopicName(topic), new SubscriptionName(name), target, filter));
     }
 
-    MessageId publish(String topic, String body, String... tags) {
+    public MessageId publish(String topic, String body, String... tags) {
         return publish(topic, new PublishedMessage(body, new Tags(List.of(tags)), Optional.empty()));
     }
 
-    MessageId publish(String topic, PublishedMessage message) {
+    public MessageId publish(String topic, PublishedMessage message) {
         return now(domain().publish(new TopicName(topic), List.of(message))).get(0);
     }
 
     /** Returns the bodies of the messages that wait to be pushed. */
-    List<String> pendingBodies(Subscription subscription) throws Exception {
+    public List<String> pendingBodies(Subscription subscription) throws Exception {
         var queue = engine.engine().server().locateQueue("quorummq.push." + subscription.id());
         // A browser does not see messages that the queue's executor has not added yet.
         TestEngine.awaitExecutor(queue);

@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Two nodes, each of which leads one shard and relays the other. Only the engine of shard 1 knows {@link #BOB}, so his
  * login succeeds only if it is routed there.
  */
-final class TwoShardGateways implements LoginRouting, AutoCloseable {
-    static final Credential BOB = new Credential("AKIDbob", "secretKeyOfBob");
-    static final String BOB_CONNECT = "CONNECT\naccept-version:1.2\nhost:test\nlogin:%s\npasscode:%s\n\n\0"
+public final class TwoShardGateways implements LoginRouting, AutoCloseable {
+    public static final Credential BOB = new Credential("AKIDbob", "secretKeyOfBob");
+    public static final String BOB_CONNECT = "CONNECT\naccept-version:1.2\nhost:test\nlogin:%s\npasscode:%s\n\n\0"
             .formatted(BOB.secretId(), BOB.secretKey());
 
     private final GatewayCluster cluster;
@@ -33,7 +33,7 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     private volatile boolean hasHashedPasswords;
     private volatile boolean hasDirectoryPasswords;
 
-    TwoShardGateways(Path home, String... moreAcceptors) throws Exception {
+    public TwoShardGateways(Path home, String... moreAcceptors) throws Exception {
         cluster = new GatewayCluster(home, moreAcceptors).serve();
         second = cluster.startEngine(cluster.follower(), 1, Files.createDirectory(home.resolve("shard-1")));
         second.credentials().put(BOB.secretId(), BOB);
@@ -42,7 +42,7 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
         nodes().forEach(node -> node.routeByLogin(this));
     }
 
-    void restoreRoutes() {
+    public void restoreRoutes() {
         cluster.leader().route(0, Route.LOCAL);
         cluster.follower().route(0, cluster.toLeader());
         cluster.follower().route(1, Route.LOCAL);
@@ -55,45 +55,45 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     }
 
     /** Returns the node that relays the connections of shard 1, or the one that leads it. */
-    Gateway node(boolean relaysBob) {
+    public Gateway node(boolean relaysBob) {
         return cluster.node(!relaysBob);
     }
 
-    List<Gateway> nodes() {
+    public List<Gateway> nodes() {
         return List.of(cluster.leader(), cluster.follower());
     }
 
-    String endpoint(boolean relaysBob, String acceptor) {
+    public String endpoint(boolean relaysBob, String acceptor) {
         return GatewayCluster.HOST + ":" + node(relaysBob).port(acceptor).orElseThrow();
     }
 
-    Gateway gatewayWithoutEngine(MemoryBudget budget) throws IOException {
+    public Gateway gatewayWithoutEngine(MemoryBudget budget) throws IOException {
         var gateway = cluster.gateway(budget, "");
         gateway.routeByLogin(this);
         return gateway;
     }
 
-    TestEngine engine(int shard) {
+    public TestEngine engine(int shard) {
         return shard == 0 ? cluster.engine() : second;
     }
 
-    void advance(Duration time) {
+    public void advance(Duration time) {
         cluster.advance(time);
     }
 
-    void shardOfBob(int shard) {
+    public void shardOfBob(int shard) {
         shardOfBob = shard;
     }
 
-    void shardCount(int count) {
+    public void shardCount(int count) {
         shardCount = count;
     }
 
-    void hasHashedPasswords(boolean hasAny) {
+    public void hasHashedPasswords(boolean hasAny) {
         hasHashedPasswords = hasAny;
     }
 
-    void hasDirectoryPasswords(boolean hasAny) {
+    public void hasDirectoryPasswords(boolean hasAny) {
         hasDirectoryPasswords = hasAny;
     }
 
@@ -103,7 +103,7 @@ final class TwoShardGateways implements LoginRouting, AutoCloseable {
     }
 
     /** Returns how often the gateways have looked up a user. */
-    int lookups() {
+    public int lookups() {
         return lookups.get();
     }
 

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.artemis.engine.AmqpClient;
+import io.quorummq.core.artemis.engine.FileReads;
+import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.queue.QueueAttributes;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.qpid.protonj2.client.Connection;
+import org.apache.qpid.protonj2.client.Message;
+import org.apache.qpid.protonj2.client.OutputStreamOptions;
+import org.apache.qpid.protonj2.client.ReceiverOptions;
+import org.apache.qpid.protonj2.client.StreamSender;
+import org.apache.qpid.protonj2.client.StreamSenderMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how the frames of a large AMQP message are stored. */
+final class LargeAmqpMessageTest {
+    private static final byte[] BODY = "0123456789".repeat(100_000).getBytes(UTF_8);
+
+    @TempDir
+    Path home;
+
+    private TestEngine engine;
+    private AmqpClient client;
+    private Connection connection;
+
+    @BeforeEach
+    void connect() throws Exception {
+        engine = TestEngine.inMemory(home);
+        var usual = QueueAttributes.DEFAULT;
+        engine.create(new QueueAttributes(
+                1000,
+                Duration.ZERO,
+                Duration.ofSeconds(30),
+                1 << 20,
+                Duration.ofHours(1),
+                Duration.ZERO,
+                usual.deadLetterPolicy()));
+        client = new AmqpClient(engine);
+        connection = client.connection();
+    }
+
+    @AfterEach
+    void disconnect() throws Exception {
+        client.close();
+        engine.close();
+    }
+
+    @Test
+    void bodyIsReadOnlyForDelivery() throws Exception {
+        var sender = connection.openSender("orders");
+        var receiver = connection.openReceiver("orders", new ReceiverOptions().creditWindow(0));
+
+        var whileSending = FileReads.count(home, ".msg", () -> {
+            var tracker = sender.send(Message.create(BODY).durable(true));
+            assertThat(tracker.awaitAccepted(30, SECONDS).remoteSettled()).isTrue();
+        });
+        var whileDelivering = FileReads.count(
+                home,
+                ".msg",
+                () -> assertThat(receiver.addCredit(1)
+                                .receive(30, SECONDS)
+                                .<byte[]>message()
+                                .body())
+                        .isEqualTo(BODY));
+
+        assertThat(whileSending).isZero();
+        assertThat(whileDelivering).isPositive();
+    }
+
+    @Test
+    void abortedMessageLeavesNoFileAndLinkStaysUsable() throws Exception {
+        var sender = connection.openStreamSender("orders");
+
+        beginMessage(sender).abort();
+
+        await().untilAsserted(() -> assertThat(engine.largeBodies()).isEmpty());
+        sender.send(Message.create("next")).awaitAccepted(30, SECONDS);
+        assertThat(engine.take("orders", 1)).containsExactly("next");
+    }
+
+    @Test
+    void closedConnectionLeavesNoFile() throws Exception {
+        beginMessage(connection.openStreamSender("orders"));
+
+        connection.close();
+
+        await().untilAsserted(() -> assertThat(engine.largeBodies()).isEmpty());
+    }
+
+    private StreamSenderMessage beginMessage(StreamSender sender) throws Exception {
+        var message = sender.beginMessage();
+        message.durable(true);
+        var body = message.body(new OutputStreamOptions().bodyLength(2 * BODY.length));
+        body.write(BODY);
+        body.flush();
+        await().untilAsserted(() -> assertThat(engine.largeBodies()).hasSize(1));
+        return message;
+    }
+}

@@ -297,14 +297,16 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
      * accepts. The queue of a temporary topic is made multicast: a core client leaves its routing type unset, and if
      * {@code broker.xml} defaults to anycast, producers would be rejected until there is a subscriber.
      *
-     * @return null for an automatic dead-letter or expiry queue on another shard, whose owner creates it on demand
+     * @return null for an automatic dead-letter or expiry queue on another shard, whose owner creates it on demand,
+     *     and for one that gets another name
      */
     @Override
     public @Nullable Queue createQueue(QueueConfiguration queue, boolean ignoreIfExists) throws Exception {
         if (ignoreIfExists
                 && queue.getFilterString() != null
                 && queue.getFilterString().startsWith(Message.HDR_ORIGINAL_ADDRESS)
-                && isRemote(queue.getAddress())) {
+                && (isRemote(queue.getAddress())
+                        || (queue.isFqqn() && deadLetters().targets().createInsteadOf(queue)))) {
             return null;
         }
         if (queue.getRoutingType() == null && queue.isTemporary() && TEMPORARY_TOPIC.equals(queue.getFilterString())) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.server.transformer.AddHeadersTransformer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +79,29 @@ final class DivertsAcrossShardsTest {
 
         assertDeadLetters(1);
         assertThat(shards.source.take("DLQ", 1)).containsExactly("poison");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"expired", "far-expired"})
+    void messageSentToAQualifiedNameReachesItsAutomaticExpiryQueue(String target) throws Exception {
+        var settings = """
+                <address-setting match="near">
+                  <expiry-address>%s</expiry-address><auto-create-expiry-resources>true</auto-create-expiry-resources>
+                </address-setting>
+                """.formatted(target);
+        configure(settings, "");
+
+        try (var connection = shards.source.core()) {
+            var session = connection.createSession();
+            session.createProducer(session.createQueue("near::near")).send(session.createMessage());
+        }
+        await().atMost(PATIENCE).until(() -> shards.source.gate("near").expireReferences((Filter) null) == 1);
+
+        var server = (target.equals("expired") ? shards.source : shards.owner)
+                .engine()
+                .server();
+        await().atMost(PATIENCE)
+                .until(() -> server.locateQueue("EXP.near"), queue -> queue != null && queue.getMessageCount() == 1);
     }
 
     @Test

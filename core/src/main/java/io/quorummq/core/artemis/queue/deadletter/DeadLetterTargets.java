@@ -4,6 +4,9 @@ package io.quorummq.core.artemis.queue.deadletter;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses where dead letters go, and creates the queues for them. */
 public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
+    private static final Pattern QUALIFIED_ORIGIN =
+            Pattern.compile(Message.HDR_ORIGINAL_ADDRESS + " = '((?=.*::)[^']*+)'");
+
     /**
      * The destination of a queue's dead letters.
      *
@@ -80,20 +86,37 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
      */
     public @Nullable Binding createQueueFor(SimpleString origin, SimpleString target) throws Exception {
         var settings = settingsOf(origin);
+        var address = CompositeAddress.extractAddressName(origin);
         SimpleString name;
         if (settings.isAutoCreateDeadLetterResources() && target.equals(settings.getDeadLetterAddress())) {
-            name = settings.getDeadLetterQueuePrefix().concat(origin).concat(settings.getDeadLetterQueueSuffix());
+            name = settings.getDeadLetterQueuePrefix().concat(address).concat(settings.getDeadLetterQueueSuffix());
         } else if (settings.isAutoCreateExpiryResources() && target.equals(settings.getExpiryAddress())) {
-            name = settings.getExpiryQueuePrefix().concat(origin).concat(settings.getExpiryQueueSuffix());
+            name = settings.getExpiryQueuePrefix().concat(address).concat(settings.getExpiryQueueSuffix());
         } else {
             return null;
         }
-        var literal = "'" + origin.toString().replace("'", "''") + "'";
+        // A message keeps the qualified name to which it was sent.
+        var filter = Stream.of(address, origin)
+                .distinct()
+                .map(any ->
+                        Message.HDR_ORIGINAL_ADDRESS + " = '" + any.toString().replace("'", "''") + "'")
+                .collect(Collectors.joining(" OR "));
         return create(QueueConfiguration.of(name)
                 .setAddress(target)
-                .setFilterString(Message.HDR_ORIGINAL_ADDRESS + " = " + literal)
+                .setFilterString(filter)
                 .setAutoCreated(true)
                 .setAutoCreateAddress(true));
+    }
+
+    /**
+     * Creates the automatic queue for a message that was sent to {@code address::queue}. Artemis takes the name that it
+     * derives from that for a qualified one too, so it creates nothing and drops the expired message.
+     *
+     * @return false if Artemis asks for any other queue
+     */
+    public boolean createInsteadOf(QueueConfiguration asked) throws Exception {
+        var origin = QUALIFIED_ORIGIN.matcher(String.valueOf(asked.getFilterString()));
+        return origin.matches() && createQueueFor(SimpleString.of(origin.group(1)), asked.getAddress()) != null;
     }
 
     /**

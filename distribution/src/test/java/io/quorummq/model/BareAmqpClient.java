@@ -42,11 +42,16 @@ record BareAmqpClient(InetSocketAddress endpoint, Credential login) implements C
 
     private void use(Destination to, boolean mayBeFull, Sends sends) throws Exception {
         try (var client = org.apache.qpid.protonj2.client.Client.create()) {
-            var options = new ConnectionOptions().user(login.secretId()).password(login.secretKey());
+            var options = new ConnectionOptions()
+                    .user(login.secretId())
+                    .password(login.secretKey())
+                    .openTimeout(PATIENCE.toMillis());
             var session = client.connect(endpoint.getHostString(), endpoint.getPort(), options)
                     .openSession();
             // The broker gives no credit for a full queue.
-            var link = new SenderOptions().sendTimeout(mayBeFull ? 2000 : PATIENCE.toMillis());
+            var link = new SenderOptions()
+                    .openTimeout(PATIENCE.toMillis())
+                    .sendTimeout(mayBeFull ? 2000 : PATIENCE.toMillis());
             if (to.isTopic()) {
                 link.targetOptions().capabilities("topic");
             }

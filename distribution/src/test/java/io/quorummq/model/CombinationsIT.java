@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,9 +56,13 @@ final class CombinationsIT {
         var minutes = Integer.getInteger(PROPERTY + "minutes");
         var end = Instant.now().plus(Duration.ofMinutes(minutes == null ? 0 : minutes));
         var first = Integer.getInteger(PROPERTY + "round", 0);
-        var generator = new Generator(TestSeed.get());
+        var focus = Stream.ofNullable(System.getProperty(PROPERTY + "features"))
+                .flatMap(names -> Stream.of(names.split(",")))
+                .map(Feature::valueOf)
+                .collect(Collectors.toSet());
+        var generator = new Generator(TestSeed.get(), focus);
         var reports = new ArrayList<String>();
-        var wantedPairs = Objects.equals(minutes, 0) ? Generator.possiblePairs() : Set.<String>of();
+        var wantedPairs = Objects.equals(minutes, 0) && focus.isEmpty() ? Generator.possiblePairs() : Set.<String>of();
 
         for (var number = 0; reports.isEmpty() || Boolean.getBoolean(PROPERTY + "keep-going"); number++) {
             var generated = generator.next(minutes != null);

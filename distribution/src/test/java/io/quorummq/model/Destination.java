@@ -8,6 +8,9 @@ package io.quorummq.model;
  * @param prefix the text that precedes the name in its address
  */
 record Destination(String prefix, String name, boolean isTopic) {
+    static final String ANYCAST_PREFIX = "to-queue.";
+    static final String MULTICAST_PREFIX = "to-topic.";
+
     String address() {
         return prefix + name;
     }
@@ -19,6 +22,14 @@ record Destination(String prefix, String name, boolean isTopic) {
     /** Returns the queue for the messages that cannot be stored here or forwarded from here. */
     Destination deadLetters() {
         return new Destination(prefix, name + ".DLQ", false);
+    }
+
+    Destination withAcceptorPrefix() {
+        return new Destination((isTopic ? MULTICAST_PREFIX : ANYCAST_PREFIX) + prefix, name, isTopic);
+    }
+
+    Destination withQueue(Destination queue) {
+        return new Destination(prefix, name + "::" + queue.address(), isTopic);
     }
 
     String path() {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.model;
 
+import static io.quorummq.model.Feature.EXPIRY;
+import static io.quorummq.model.Feature.FILTERED_TARGET;
 import static io.quorummq.model.Feature.FULL_QUEUE;
 import static io.quorummq.model.Feature.SELECTOR;
 import static io.quorummq.model.Feature.SIZE_LIMIT;
@@ -25,12 +27,18 @@ final class Expectation {
     private final Scenario scenario;
     private final ModelCluster cluster;
     private final List<Outgoing> messages = new ArrayList<>();
+    private final List<Outgoing> deadLetters = new ArrayList<>();
     private final Set<Integer> producerShards = new HashSet<>();
 
     /** The last delay ends between these times. */
     private Instant earliestDue = Instant.EPOCH;
 
     private Instant latestDue = Instant.EPOCH;
+
+    /** How many of the messages wait in outboxes until their target is opened. */
+    private int waiting;
+
+    private boolean areKept;
 
     Expectation(Scenario scenario, ModelCluster cluster) {
         this.scenario = scenario;
@@ -44,19 +52,77 @@ final class Expectation {
             assertThat(exceedsQueueLimit(message) && !isSentThroughOutbox())
                     .as("a body of %d bytes was accepted despite maxMsgSize", message.bytes())
                     .isFalse();
-            if (isSelected(message)) {
-                messages.add(message);
+            if (isSelected(message) && record(message, fateOfSend(message))) {
                 delayed(begun, message.delay());
+            } else if (scenario.has(EXPIRY)) {
+                // It reaches its target only after the delay.
+                delayed(Instant.EPOCH, message.delay());
             }
         }
+    }
+
+    /** Returns whether the message is still among those that the consumer must get. */
+    private boolean record(Outgoing message, Fate fate) {
+        assertThat(fate)
+                .as("the fate of confirmed message %d", message.number())
+                .isNotEqualTo(Fate.REJECTED);
+        waiting += fate == Fate.WAITING ? 1 : 0;
+        areKept |= fate == Fate.KEPT;
+        if (fate == Fate.DEAD) {
+            deadLetters.add(message);
+        }
+        return fate != Fate.DEAD && fate != Fate.DROPPED && messages.add(message);
+    }
+
+    private Fate fateOfSend(Outgoing message) {
+        return scenario.clientSteps().isEmpty() ? fateAtTarget(message) : Fate.STORED;
+    }
+
+    private Fate fateAtTarget(Outgoing message) {
+        var matches = scenario.has(FILTERED_TARGET)
+                && scenario.acceptedColor().equals(message.properties().get("color"));
+        if (scenario.target().isEmpty() || matches) {
+            return Fate.STORED;
+        }
+        var zones = scenario.lastZones();
+        return Fate.ofRefused(
+                scenario,
+                scenario.links().isEmpty()
+                        ? isSentThroughOutbox()
+                        : cluster.shardOf(zones.charAt(0)) != cluster.shardOf(zones.charAt(1)));
+    }
+
+    /** Returns whether the messages stay in their queue if a client passes them to the target now. */
+    boolean wouldKeep() {
+        return messages.stream().anyMatch(message -> fateAtTarget(message) == Fate.KEPT);
+    }
+
+    /** Records that a client has passed the messages to the target, or has tried to. */
+    void transferred() {
+        var passed = List.copyOf(messages);
+        messages.clear();
+        passed.forEach(message -> record(message, fateAtTarget(message)));
+    }
+
+    boolean areKept() {
+        return areKept;
+    }
+
+    int waiting() {
+        return waiting;
+    }
+
+    List<Received> deadLetters() {
+        return deadLetters.stream().map(Outgoing::asReceived).toList();
     }
 
     /** Fails unless the manual gives a reason for the rejection. */
     void rejected(List<Outgoing> sent, RejectedException rejection) {
         var hasReason = scenario.has(FULL_QUEUE)
                 || sent.stream()
-                        .anyMatch(message ->
-                                mayBeOversize(message) || (scenario.sender().isHttp() && !isSelected(message)));
+                        .anyMatch(message -> mayBeOversize(message)
+                                || fateOfSend(message) == Fate.REJECTED
+                                || (scenario.sender().isHttp() && !isSelected(message)));
         if (!hasReason) {
             throw new AssertionError("a valid send was rejected: " + rejection.getMessage(), rejection);
         }
@@ -70,6 +136,8 @@ final class Expectation {
 
     void removed() {
         messages.clear();
+        deadLetters.clear();
+        waiting = 0;
         earliestDue = Instant.EPOCH;
     }
 
@@ -100,6 +168,7 @@ final class Expectation {
         var expected = messages.stream().map(Outgoing::asReceived).toList();
         // The messages of a login that has moved can overtake those that still wait on its former shard.
         if (scenario.isOrdered()
+                && !areKept
                 && (producerShards.size() <= 1 || scenario.sender().isHttp())) {
             assertThat(received).containsExactlyElementsOf(expected);
         } else {

@@ -42,7 +42,30 @@ enum Feature {
     SELECTOR(Kind.SUBSCRIBER),
     WILDCARD(Kind.SUBSCRIBER),
     NO_LOCAL(Kind.SUBSCRIBER),
-    PUSH(Kind.SUBSCRIBER);
+    PUSH(Kind.SUBSCRIBER),
+
+    /** The name has the acceptor's {@code anycastPrefix} or {@code multicastPrefix}. */
+    PREFIXED_NAME(Kind.NAME),
+
+    /** The name has the form {@code address::queue}. */
+    QUALIFIED_NAME(Kind.NAME),
+
+    /** The queue does not exist, and is not created automatically. */
+    MISSING_TARGET(Kind.TARGET),
+    DISABLED_TARGET(Kind.TARGET),
+    FILTERED_TARGET(Kind.TARGET),
+
+    /** The queue is full from the start, and has the policy {@code DROP}. */
+    DROPPING_TARGET(Kind.TARGET),
+
+    /** The queue is full from the start, and has the policy {@code FAIL}. */
+    FULL_TARGET(Kind.TARGET),
+
+    /** The broker creates the queue for the first dead letter or expired message. */
+    AUTOMATIC_TARGET(Kind.TARGET),
+
+    /** The producer sends to {@code address::queue}, but that queue belongs to another address. */
+    WRONG_QUEUE_NAME(Kind.TARGET);
 
     /** How a feature moves messages. */
     enum Kind {
@@ -59,7 +82,13 @@ enum Feature {
         IN_QUEUE,
 
         /** The last destination is a topic with such a subscriber. */
-        SUBSCRIBER
+        SUBSCRIBER,
+
+        /** The producer names the first destination in this way. */
+        NAME,
+
+        /** The last destination is a queue in this state, which decides their {@link Fate}. */
+        TARGET
     }
 
     private final Kind kind;
@@ -78,6 +107,10 @@ enum Feature {
 
     boolean needsClient() {
         return kind == Kind.TRANSFER || kind == Kind.IN_QUEUE;
+    }
+
+    boolean isPartOfChain() {
+        return leadsToNextDestination() || needsClient() || kind == Kind.SUBSCRIBER;
     }
 
     boolean takesMinutes() {

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -15,9 +16,12 @@ import java.util.stream.Stream;
 
 /** Generates rounds from a seed, and prefers the scenarios that combine things which have not met yet, in pairs or triples. */
 final class Generator {
-    private static final int SCENARIOS_PER_ROUND = 60;
+    private static final int SCENARIOS_PER_ROUND = 56;
     private static final int CANDIDATES = 100;
     private static final int ATTEMPTS_PER_CHAIN = 200;
+
+    /** Most chains do not fit a given target, whatever their other dimensions are. */
+    private static final int ATTEMPTS_PER_TARGET = 20;
 
     /** Several copies of each huge message are in memory at once. */
     private static final int HUGE_SCENARIOS_MAX = 3;
@@ -27,17 +31,29 @@ final class Generator {
 
     private static final int SURVEYED_ROUNDS = 3_000;
 
+    /** Only the assembled product has OpenWire, so each round sends over it to a queue in each of these states. */
+    private static final List<Feature> OPENWIRE_TARGETS = List.of(
+            Feature.MISSING_TARGET,
+            Feature.DISABLED_TARGET,
+            Feature.FILTERED_TARGET,
+            Feature.DROPPING_TARGET,
+            Feature.FULL_QUEUE);
+
     private final SplittableRandom random;
+    private final Set<Feature> focus;
     private final Set<String> covered = new HashSet<>();
     private final Set<Long> coveredTriples = new HashSet<>();
+    private int rounds;
 
-    Generator(long seed) {
+    /** Creates a generator whose random scenarios have one of the given features, if any are given. */
+    Generator(long seed, Set<Feature> focus) {
+        this.focus = focus;
         random = new SplittableRandom(seed);
     }
 
     /** Returns the pairs that can meet in a scenario, by drawing so many scenarios that each of them appears. */
     static Set<String> possiblePairs() {
-        var survey = new Generator(0);
+        var survey = new Generator(0, Set.of());
         for (var n = 0; n < SURVEYED_ROUNDS; n++) {
             var round = survey.emptyRound(true);
             Stream.generate(() -> survey.scenario(round, true))
@@ -59,13 +75,15 @@ final class Generator {
     Round next(boolean mayBeLong) {
         var round = emptyRound(mayBeLong);
         var mayWait = mayBeLong && random.nextInt(3) == 0;
-        var scenarios = new ArrayList<Scenario>();
+        var scenarios = new ArrayList<>(openWireSends(round));
+        rounds++;
         while (scenarios.size() < SCENARIOS_PER_ROUND) {
             var mayBeHuge =
                     scenarios.stream().filter(any -> any.size().isHuge()).count() < HUGE_SCENARIOS_MAX;
             // The scenarios that are left to chance repeat the common combinations in other circumstances.
             var best = Stream.generate(() -> scenario(round, mayWait))
                     .filter(any -> mayBeHuge || !any.size().isHuge())
+                    .filter(any -> focus.isEmpty() || any.features().stream().anyMatch(focus::contains))
                     .limit(random.nextBoolean() ? CANDIDATES : 1)
                     .map(any -> Map.entry(any, novelty(round, any)))
                     .max(Map.Entry.comparingByValue())
@@ -76,6 +94,23 @@ final class Generator {
             scenarios.add(best);
         }
         return round.with(scenarios);
+    }
+
+    /** In three rounds, each state meets each form of a name that the tenant can use. */
+    private List<Scenario> openWireSends(Round round) {
+        var chains = new ArrayList<>(List.of(List.of(Feature.WRONG_QUEUE_NAME)));
+        for (var state : OPENWIRE_TARGETS) {
+            var forms = List.of(
+                    List.of(state), List.of(state, Feature.PREFIXED_NAME), List.of(state, Feature.QUALIFIED_NAME));
+            chains.add(forms.get((rounds + chains.size()) % forms.size()));
+        }
+        return chains.stream()
+                .filter(features -> !(round.isOwnTenant() && features.contains(Feature.PREFIXED_NAME)))
+                .map(features -> Stream.generate(() -> scenario(features))
+                        .filter(any -> any.sender() == Protocol.OPENWIRE && new ScenarioRules(round, any).allow())
+                        .findFirst()
+                        .orElseThrow())
+                .toList();
     }
 
     private long novelty(Round round, Scenario scenario) {
@@ -110,6 +145,7 @@ final class Generator {
 
     private Scenario scenario(Round round, boolean mayWait) {
         // The features are chosen first, or else those with many restrictions would be rare.
+        var target = sometimes(Feature.Kind.TARGET);
         while (true) {
             // Only a link lets a message cross between shards on its way, so half of the scenarios begin with one.
             var paths = Stream.concat(
@@ -118,19 +154,31 @@ final class Generator {
                                     .limit(random.nextInt(2)),
                             Stream.generate(() -> any(Feature.values())))
                     .filter(feature -> mayWait || !feature.takesMinutes())
+                    .filter(feature -> feature.isPartOfChain() || feature.kind() == Feature.Kind.OPTION)
                     .distinct()
                     .limit(random.nextInt(1, Scenario.FEATURES_MAX + 1));
             // A backlog changes how every other feature works, so half of the scenarios have one in addition.
             var backlog = Stream.of(any(Feature.PAGING, Feature.FULL_QUEUE)).filter(any -> random.nextBoolean());
-            var features = Stream.concat(paths, backlog).distinct().toList();
+            var features = Stream.of(paths, backlog, sometimes(Feature.Kind.NAME).stream(), target.stream())
+                    .flatMap(part -> part)
+                    .distinct()
+                    .toList();
             var found = Stream.generate(() -> scenario(features))
-                    .limit(ATTEMPTS_PER_CHAIN)
+                    .limit(target.isEmpty() ? ATTEMPTS_PER_CHAIN : ATTEMPTS_PER_TARGET)
                     .filter(any -> new ScenarioRules(round, any).allow())
                     .findFirst();
             if (found.isPresent()) {
                 return found.get();
             }
         }
+    }
+
+    /** Returns a feature of this kind in one of four calls. */
+    private Optional<Feature> sometimes(Feature.Kind kind) {
+        return Stream.generate(() -> any(Feature.values()))
+                .filter(feature -> feature.kind() == kind)
+                .findFirst()
+                .filter(any -> random.nextInt(4) == 0);
     }
 
     private Scenario scenario(List<Feature> features) {

@@ -49,9 +49,9 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
     public void sendInTransaction(Destination to, List<Outgoing> messages, Outgoing decoy) throws Exception {
         try (var connection = connect("")) {
             var session = connection.createSession(true, Session.SESSION_TRANSACTED);
-            send(session, to, decoy);
-            session.rollback();
             try {
+                send(session, to, decoy);
+                session.rollback();
                 for (var message : messages) {
                     send(session, to, message);
                 }
@@ -199,7 +199,7 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
     }
 
     private XAConnection connectXa() throws JMSException {
-        return new ActiveMQXAConnectionFactory("tcp://" + endpoint)
+        return new ActiveMQXAConnectionFactory("tcp://" + endpoint + "?callTimeout=90000")
                 .createXAConnection(login.secretId(), login.secretKey());
     }
 }

@@ -68,6 +68,11 @@ final class ModelCluster implements AutoCloseable {
             // Six nodes on one machine can stall a network thread, and the HTTP client reuses a connection that is
             // closing.
             brokerXml.replace("OPENWIRE;", "OPENWIRE,STOMP,MQTT;connectionTtl=600000;handshake-timeout=90;");
+            brokerXml.replace("protocols=AMQP;", "$0handshake-timeout=90;");
+            brokerXml.replace(
+                    "amqpCredits=",
+                    "anycastPrefix=%s;multicastPrefix=%s;$0"
+                            .formatted(Destination.ANYCAST_PREFIX, Destination.MULTICAST_PREFIX));
             brokerXml.replace("CmqBridge\">", "$0<property key='idle-timeout-seconds' value='3600'/>");
             brokerXml.replace("<acceptors>", "<message-expiry-scan-period>1000</message-expiry-scan-period>$0");
         }
@@ -105,14 +110,15 @@ final class ModelCluster implements AutoCloseable {
         run("tenant", "delete", tenant);
     }
 
-    /** Applies the node's own settings together with the given address settings and diverts. */
-    void configure(String addressSettings, String diverts) throws IOException {
+    /** Applies the node's own settings together with the given address settings, diverts and addresses. */
+    void configure(String addressSettings, String diverts, String addresses) throws IOException {
         var own = Files.readString(cluster.nodes().get(0).home().resolve("etc/broker.xml"));
         var file = Files.writeString(
                 directory.resolve("applied.xml"),
                 own.replace(
-                        "</address-settings>",
-                        addressSettings + "</address-settings><diverts>" + diverts + "</diverts>"));
+                                "</address-settings>",
+                                addressSettings + "</address-settings><diverts>" + diverts + "</diverts>")
+                        .replace("</addresses>", addresses + "</addresses>"));
         run("config", "apply", file.toString(), "--yes");
     }
 

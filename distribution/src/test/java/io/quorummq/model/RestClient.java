@@ -88,11 +88,26 @@ public record RestClient(URI endpoint, Credential login) implements Client {
             for (var message : call("POST", from.path() + "/receive?waitSeconds=5&visibilityTimeout=600")
                     .rows("messages")) {
                 received.add(Received.of(message.text("body"), message.object("properties")::get));
-                call(method, from.path() + "/leases/" + message.text("receiptHandle") + operation);
+                var lease = from.path() + "/leases/" + message.text("receiptHandle");
+                try {
+                    call(method, lease + operation);
+                } catch (RejectedException e) {
+                    call("POST", lease + "/release");
+                    throw e;
+                }
                 deadline = Instant.now().plus(wait);
             }
         }
         return received;
+    }
+
+    boolean exists(Destination queue) throws Exception {
+        try {
+            call("GET", queue.path());
+            return true;
+        } catch (RejectedException notFound) {
+            return false;
+        }
     }
 
     /** Returns the number of messages that a queue has in all states. */

@@ -46,6 +46,9 @@ final class RoundRun implements AutoCloseable {
         setUp();
         for (var step = 0; step < Scenario.STEPS; step++) {
             var current = step;
+            if (step == Scenario.STEPS - 1) {
+                openTargets();
+            }
             inParallel("step " + step, member -> member.run().take(current));
             if (step < round.disruptions().size()) {
                 disrupt(round.disruptions().get(step), step);
@@ -58,13 +61,28 @@ final class RoundRun implements AutoCloseable {
         return failures;
     }
 
+    /** Checks the fates of the messages, and lets the targets take those that wait for them in outboxes. */
+    private void openTargets() throws Exception {
+        inParallel("the check of the targets", member -> member.run().verifyFates());
+        var awaited = members.stream()
+                .filter(member -> member.run().hasWaitingMessages())
+                .toList();
+        if (!awaited.isEmpty()) {
+            awaited.forEach(member -> member.topology().openTarget());
+            configure("");
+        }
+    }
+
     private void setUp() throws Exception {
         configure("");
         inParallel("the setup", member -> member.topology().create());
     }
 
     private void configure(String moreSettings) throws IOException {
-        cluster.configure(joined(Topology::addressSettings) + moreSettings, joined(Topology::diverts));
+        cluster.configure(
+                joined(Topology::addressSettings) + moreSettings,
+                joined(Topology::diverts),
+                joined(Topology::addresses));
     }
 
     private String joined(Function<Topology, String> part) {
@@ -84,7 +102,7 @@ final class RoundRun implements AutoCloseable {
                         + "'><redelivery-delay>1</redelivery-delay></address-setting>");
             case RECREATED_TENANT -> {
                 inParallel("the purge", member -> member.run().discardAll());
-                cluster.configure("", "");
+                cluster.configure("", "", "");
                 inParallel("the deletion", member -> member.topology().delete());
                 if (failures.isEmpty()) {
                     cluster.deleteTenant();

@@ -4,6 +4,7 @@ package io.quorummq.model;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -61,6 +62,36 @@ record Scenario(
         return features.stream().filter(Feature::leadsToNextDestination).toList();
     }
 
+    Optional<Feature> lastLink() {
+        return links().stream().reduce((earlier, later) -> later);
+    }
+
+    /** Returns whether one of these links leads to the last destination. */
+    boolean endsWith(Feature... any) {
+        return lastLink().filter(List.of(any)::contains).isPresent();
+    }
+
+    /** Returns the state of the last destination, unless it is an ordinary one. */
+    Optional<Feature> target() {
+        return features.stream()
+                .filter(feature -> feature.kind() == Feature.Kind.TARGET)
+                .findAny();
+    }
+
+    boolean hasFullTarget() {
+        return has(Feature.DROPPING_TARGET, Feature.FULL_TARGET);
+    }
+
+    /** Returns the color that a filtered target takes. A consumer cannot get past a dead letter that stays, so all stay. */
+    String acceptedColor() {
+        return endsWith(Feature.DEAD_LETTER) ? "blue" : "red";
+    }
+
+    /** Returns the zone from which the messages reach the last destination, and the zone of that destination. */
+    String lastZones() {
+        return zones.substring(zones.length() - 2);
+    }
+
     /** Returns the features that take one step each. */
     List<Feature> clientSteps() {
         return features.stream().filter(Feature::needsClient).toList();
@@ -108,6 +139,8 @@ record Scenario(
             traits.add(links().get(link)
                     + (ends.charAt(0) == ends.charAt(1) ? " within a zone" : " from zone " + ends.charAt(0)));
         }
+        target().ifPresent(state ->
+                traits.add(state + " of " + lastLink().map(Feature::name).orElse("a send")));
         return traits;
     }
 

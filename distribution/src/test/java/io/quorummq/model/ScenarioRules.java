@@ -1,20 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.model;
 
+import static io.quorummq.model.Feature.AUTOMATIC_TARGET;
 import static io.quorummq.model.Feature.DEAD_LETTER;
+import static io.quorummq.model.Feature.DISABLED_TARGET;
 import static io.quorummq.model.Feature.DIVERT;
+import static io.quorummq.model.Feature.DROPPING_TARGET;
 import static io.quorummq.model.Feature.DUPLICATE_ID;
 import static io.quorummq.model.Feature.EXPIRY;
 import static io.quorummq.model.Feature.FULL_QUEUE;
+import static io.quorummq.model.Feature.FULL_TARGET;
 import static io.quorummq.model.Feature.HALF_MESSAGE;
+import static io.quorummq.model.Feature.INVALID_CALLS;
 import static io.quorummq.model.Feature.LONG_DELAY;
 import static io.quorummq.model.Feature.LONG_RELEASE;
+import static io.quorummq.model.Feature.MISSING_TARGET;
 import static io.quorummq.model.Feature.MOVE;
 import static io.quorummq.model.Feature.NO_LOCAL;
 import static io.quorummq.model.Feature.ORDERED_GROUP;
 import static io.quorummq.model.Feature.PAGING;
+import static io.quorummq.model.Feature.PREFIXED_NAME;
 import static io.quorummq.model.Feature.PREPARED;
 import static io.quorummq.model.Feature.PUSH;
+import static io.quorummq.model.Feature.QUALIFIED_NAME;
 import static io.quorummq.model.Feature.REDRIVE;
 import static io.quorummq.model.Feature.REPLAY;
 import static io.quorummq.model.Feature.SELECTOR;
@@ -24,6 +32,7 @@ import static io.quorummq.model.Feature.SIZE_LIMIT;
 import static io.quorummq.model.Feature.TOPIC;
 import static io.quorummq.model.Feature.UNUSED_COPY;
 import static io.quorummq.model.Feature.WILDCARD;
+import static io.quorummq.model.Feature.WRONG_QUEUE_NAME;
 
 import io.quorummq.model.Scenario.Flag;
 import io.quorummq.model.Scenario.Removal;
@@ -32,7 +41,75 @@ import java.util.Set;
 /** Excludes the scenarios that a client cannot express, and those for which the manual promises no definite result. */
 record ScenarioRules(Round round, Scenario scenario) {
     boolean allow() {
-        return canSend() && canReceive() && hasValidChain() && hasValidOptions() && hasValidRemoval() && fitsRound();
+        return hasValidName()
+                && hasValidTarget()
+                && canSend()
+                && canReceive()
+                && hasValidChain()
+                && hasValidOptions()
+                && hasValidRemoval()
+                && fitsRound();
+    }
+
+    private boolean hasValidName() {
+        var sender = scenario.sender();
+        // A STOMP client always uses a prefix.
+        var canChoose = sender.isJms()
+                || sender == Protocol.BARE_AMQP
+                || (sender == Protocol.STOMP && !scenario.has(PREFIXED_NAME));
+        return (canChoose || !scenario.has(PREFIXED_NAME, QUALIFIED_NAME, WRONG_QUEUE_NAME))
+                // For AMQP and OpenWire, Artemis checks the permission for the name with its prefix, which no tenant
+                // has.
+                && !(scenario.has(PREFIXED_NAME) && round.isOwnTenant() && sender != Protocol.CORE)
+                && !(scenario.has(QUALIFIED_NAME) && scenario.isTopic(0))
+                && !(scenario.has(WRONG_QUEUE_NAME) && scenario.has(PREFIXED_NAME, QUALIFIED_NAME));
+    }
+
+    private boolean hasValidTarget() {
+        if (scenario.target().isEmpty()) {
+            return true;
+        }
+        // Each of these gives a message a second reason to be somewhere else.
+        if (scenario.has(FULL_QUEUE, SIZE_LIMIT, UNUSED_COPY)
+                || scenario.size().isHuge()
+                || scenario.removal() != Removal.NONE) {
+            return false;
+        }
+        var end = scenario.features().stream().filter(Feature::isPartOfChain).reduce((earlier, later) -> later);
+        return end.equals(scenario.lastLink())
+                && (scenario.endsWith(DEAD_LETTER, EXPIRY, MOVE) ? isValidTargetOfQueue() : isValidTargetOfSend())
+                && hasDefiniteShards();
+    }
+
+    private boolean isValidTargetOfQueue() {
+        return !scenario.has(WRONG_QUEUE_NAME) && !(scenario.has(AUTOMATIC_TARGET) && scenario.endsWith(MOVE));
+    }
+
+    private boolean isValidTargetOfSend() {
+        // FULL_QUEUE has the sends that a full queue rejects. A delayed message can wait outside a full queue.
+        if (scenario.firstQueue() < scenario.links().size()
+                || scenario.has(FULL_TARGET, AUTOMATIC_TARGET, HALF_MESSAGE, ORDERED_GROUP)
+                || (scenario.hasFullTarget() && scenario.has(SHORT_DELAY, LONG_DELAY))) {
+            return false;
+        }
+        // To MQTT, an unknown name is a topic. A subscription is deleted together with its queue.
+        return scenario.links().isEmpty()
+                ? !scenario.has(DUPLICATE_ID, INVALID_CALLS)
+                        && !(scenario.has(MISSING_TARGET) && scenario.sender() == Protocol.MQTT)
+                : !scenario.has(WRONG_QUEUE_NAME) && !(scenario.has(MISSING_TARGET) && scenario.endsWith(TOPIC));
+    }
+
+    /** Returns whether the model can know if a message is forwarded to its target. */
+    private boolean hasDefiniteShards() {
+        if (scenario.links().isEmpty()) {
+            return !(scenario.has(PREPARED) && round.disruptions().get(0) == Disruption.MOVED_LOGIN);
+        }
+        // Copies that wait in an outbox would also prevent the split for all other scenarios.
+        var stallsSplit = scenario.lastZones().equals("cb")
+                && scenario.endsWith(DIVERT, TOPIC)
+                && scenario.has(DISABLED_TARGET, DROPPING_TARGET);
+        return !round.disruptions().contains(Disruption.SPLIT)
+                || !(stallsSplit || Set.of("ac", "ca").contains(scenario.lastZones()));
     }
 
     private boolean canSend() {
@@ -82,9 +159,7 @@ record ScenarioRules(Round round, Scenario scenario) {
     }
 
     private boolean hasValidChain() {
-        var chain = scenario.features().stream()
-                .filter(feature -> feature.kind() != Feature.Kind.OPTION)
-                .toList();
+        var chain = scenario.features().stream().filter(Feature::isPartOfChain).toList();
         for (var i = 1; i < chain.size(); i++) {
             var previous = chain.get(i - 1);
             var next = chain.get(i);
@@ -145,6 +220,10 @@ record ScenarioRules(Round round, Scenario scenario) {
         var usesMqtt = scenario.sender() == Protocol.MQTT || scenario.receiver() == Protocol.MQTT;
         var first = round.disruptions().get(0);
         return !(round.isOwnTenant() && usesMqtt)
+                // The owner keeps the ids of forwarded sends to address::queue apart from those of its own clients.
+                && !(scenario.has(QUALIFIED_NAME)
+                        && scenario.has(DUPLICATE_ID)
+                        && Set.of(Disruption.SPLIT, Disruption.MOVED_LOGIN).contains(first))
                 && !(scenario.has(PREPARED) && first == Disruption.SPLIT)
                 && !(scenario.has(PREPARED, HALF_MESSAGE) && first == Disruption.RECREATED_TENANT);
     }

@@ -7,6 +7,7 @@ import static io.quorummq.model.Feature.FULL_QUEUE;
 import static io.quorummq.model.Feature.HALF_MESSAGE;
 import static io.quorummq.model.Feature.INVALID_CALLS;
 import static io.quorummq.model.Feature.LONG_RELEASE;
+import static io.quorummq.model.Feature.MISSING_TARGET;
 import static io.quorummq.model.Feature.MOVE;
 import static io.quorummq.model.Feature.PREPARED;
 import static io.quorummq.model.Feature.PUSH;
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.model.Client.Outcome;
 import io.quorummq.model.Client.RejectedException;
 import io.quorummq.model.Scenario.Flag;
@@ -62,7 +64,7 @@ final class ScenarioRun {
         } else if (step == Scenario.STEPS - 1) {
             receive();
         } else if (clientStep < scenario.clientSteps().size()) {
-            apply(scenario.clientSteps().get(clientStep), scenario.restingPlace(step - 1));
+            takeClientStep(scenario.clientSteps().get(clientStep), scenario.restingPlace(step - 1));
         }
         if (scenario.has(INVALID_CALLS) && step == 0) {
             tryInvalidCalls();
@@ -83,7 +85,7 @@ final class ScenarioRun {
 
     private void send(List<Outgoing> messages, boolean isFirst) throws Exception {
         var producer = topology.producer();
-        var target = topology.at(0);
+        var target = topology.entrance();
         var decoy = new Outgoing(
                 scenario, 99, scenario.size().isHuge() ? 100 : messages.get(0).bytes());
         decision = () -> {};
@@ -100,7 +102,7 @@ final class ScenarioRun {
                 }
             });
         } else if (isFirst && producer instanceof JmsLibraryClient jms && scenario.has(PREPARED)) {
-            var xid = new XidImpl(target.address().getBytes(UTF_8), 1, new byte[] {1});
+            var xid = new XidImpl(topology.at(0).address().getBytes(UTF_8), 1, new byte[] {1});
             var begun = Instant.now();
             try {
                 jms.prepare(xid, target, messages);
@@ -138,11 +140,42 @@ final class ScenarioRun {
 
     private void repeat(Outgoing message) throws Exception {
         try {
-            topology.producer().send(topology.at(0), message);
+            topology.producer().send(topology.entrance(), message);
         } catch (RejectedException e) {
             if (!String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("duplicate")) {
                 expected.rejected(List.of(message), e);
             }
+        }
+    }
+
+    private void takeClientStep(Feature feature, int place) throws Exception {
+        if (scenario.endsWith(feature) && expected.wouldKeep()) {
+            tryTransfer(feature, topology.at(place));
+        } else {
+            apply(feature, place);
+        }
+        if (scenario.endsWith(feature)) {
+            expected.transferred();
+        }
+    }
+
+    /** Tries to pass messages to a target that does not take them. */
+    private void tryTransfer(Feature feature, Destination queue) throws Exception {
+        awaitCount(queue, expected.count());
+        var target = Map.of("targetQueue", topology.last().name());
+        if (feature == MOVE && scenario.has(MISSING_TARGET)) {
+            assertThatThrownBy(() -> moveOnce(queue, target)).isInstanceOf(RejectedException.class);
+        } else if (feature == MOVE) {
+            assertThat(moveOnce(queue, target).number("moved"))
+                    .as("moved messages")
+                    .isZero();
+        } else if (scenario.receiver().isHttp()) {
+            assertThatThrownBy(() -> topology.rest().receive(queue, 1, Outcome.REJECT, expected.patience()))
+                    .isInstanceOf(RejectedException.class);
+        } else {
+            assertThat(topology.consumer(scenario.receiver(), queue)
+                            .receive(queue, 1, Outcome.REJECT, expected.patience()))
+                    .hasSize(1);
         }
     }
 
@@ -193,18 +226,21 @@ final class ScenarioRun {
     private void move(Destination queue, Map<String, String> members) {
         var moved = new AtomicLong();
         eventually(() -> {
-            var id = topology.rest()
-                    .call("POST", queue.path() + "/redrive", members)
-                    .text("id");
-            var move = await().pollInSameThread()
-                    .atMost(Client.PATIENCE)
-                    .until(
-                            () -> topology.rest().call("GET", "/moves/" + id),
-                            any -> !any.text("state").equals("running"));
+            var move = moveOnce(queue, members);
             assertThat(moved.addAndGet(move.number("moved")))
                     .as("moved messages; the last move: %s", move)
                     .isEqualTo(expected.count());
         });
+    }
+
+    private ResponseRow moveOnce(Destination queue, Map<String, String> members) throws Exception {
+        var id =
+                topology.rest().call("POST", queue.path() + "/redrive", members).text("id");
+        return await().pollInSameThread()
+                .atMost(Client.PATIENCE)
+                .until(
+                        () -> topology.rest().call("GET", "/moves/" + id),
+                        any -> !any.text("state").equals("running"));
     }
 
     private void remove(int place) throws Exception {
@@ -284,10 +320,58 @@ final class ScenarioRun {
         }
     }
 
+    /** Waits until each message is where the state of its target has sent it. */
+    void verifyFates() throws Exception {
+        if (scenario.target().isEmpty()) {
+            return;
+        }
+        var target = topology.last();
+        awaitUpstream(scenario.links().size() - (expected.areKept() ? 1 : 0));
+        awaitCount(target.deadLetters(), expected.deadLetters().size());
+        eventually(() -> {
+            assertThat(topology.messagesWaitingForTarget())
+                    .as("messages in outboxes")
+                    .isEqualTo(expected.waiting());
+            assertThat(topology.rest().exists(target)).as("the target exists").isEqualTo(!scenario.has(MISSING_TARGET));
+        });
+        if (!scenario.has(MISSING_TARGET)) {
+            var stored = expected.areKept() ? 0 : expected.count() - expected.waiting();
+            awaitCount(target, stored + (scenario.hasFullTarget() ? 1 : 0));
+        }
+    }
+
+    boolean hasWaitingMessages() {
+        return expected.waiting() > 0;
+    }
+
+    private void receiveByFate() throws Exception {
+        var target = topology.last();
+        if (expected.areKept()) {
+            consume(scenario.receiver(), topology.at(scenario.links().size() - 1), Outcome.ACKNOWLEDGE);
+        }
+        if (scenario.hasFullTarget()) {
+            assertThat(topology.rest().receive(target, 1, Outcome.ACKNOWLEDGE, expected.patience()))
+                    .containsExactly(Received.of(Topology.FILLER, name -> null));
+        }
+        if (!expected.areKept() && expected.count() > 0) {
+            awaitCount(target, expected.count());
+            consume(scenario.receiver(), target, Outcome.ACKNOWLEDGE);
+        }
+        var letters = expected.deadLetters();
+        if (!letters.isEmpty()) {
+            assertThat(topology.consumer(scenario.receiver(), target)
+                            .receive(target.deadLetters(), letters.size(), Outcome.ACKNOWLEDGE, expected.patience()))
+                    .as("dead letters")
+                    .containsExactlyInAnyOrderElementsOf(letters);
+        }
+    }
+
     private void receive() throws Exception {
         var last = topology.last();
         separateOversize(scenario.links().size());
-        if (scenario.has(PUSH)) {
+        if (scenario.target().isPresent()) {
+            receiveByFate();
+        } else if (scenario.has(PUSH)) {
             eventually(() -> expected.verifyAtLeastOnce(topology.pushed().stream()
                     .map(ScenarioRun::bodyAndProperties)
                     .toList()));

@@ -1,23 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.model;
 
+import static io.quorummq.model.Feature.AUTOMATIC_TARGET;
 import static io.quorummq.model.Feature.DEAD_LETTER;
+import static io.quorummq.model.Feature.DISABLED_TARGET;
 import static io.quorummq.model.Feature.DIVERT;
+import static io.quorummq.model.Feature.DROPPING_TARGET;
 import static io.quorummq.model.Feature.EXPIRY;
+import static io.quorummq.model.Feature.FILTERED_TARGET;
 import static io.quorummq.model.Feature.FULL_QUEUE;
+import static io.quorummq.model.Feature.FULL_TARGET;
 import static io.quorummq.model.Feature.HALF_MESSAGE;
+import static io.quorummq.model.Feature.MISSING_TARGET;
 import static io.quorummq.model.Feature.ORDERED_GROUP;
 import static io.quorummq.model.Feature.PAGING;
+import static io.quorummq.model.Feature.PREFIXED_NAME;
 import static io.quorummq.model.Feature.PUSH;
+import static io.quorummq.model.Feature.QUALIFIED_NAME;
 import static io.quorummq.model.Feature.REDRIVE;
 import static io.quorummq.model.Feature.REPLAY;
 import static io.quorummq.model.Feature.SIZE_LIMIT;
 import static io.quorummq.model.Feature.TOPIC;
 import static io.quorummq.model.Feature.UNUSED_COPY;
+import static io.quorummq.model.Feature.WRONG_QUEUE_NAME;
 
+import io.quorummq.control.protocol.OutboxListing;
 import io.quorummq.push.TestEndpoint;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,23 +37,46 @@ import java.util.stream.Stream;
 
 /** The destinations of one scenario, and the settings, diverts and subscriptions that connect them. */
 final class Topology implements AutoCloseable {
+    /** The body of the message that fills a full target. */
+    static final String FILLER = "filler";
+
     private final Scenario scenario;
     private final ModelCluster cluster;
     private final int number;
     private final List<Destination> destinations;
     private final Optional<TestEndpoint> endpoint;
+    private boolean isTargetOpen;
 
     Topology(Scenario scenario, ModelCluster cluster, int number) throws IOException {
         this.scenario = scenario;
         this.cluster = cluster;
         this.number = number;
         this.destinations = IntStream.rangeClosed(0, scenario.links().size())
-                .mapToObj(place -> new Destination(
-                        cluster.prefix(),
-                        "%c%d-%d.x".formatted(scenario.zones().charAt(place + 1), number, place),
-                        scenario.isTopic(place)))
+                .mapToObj(place -> new Destination(cluster.prefix(), nameOf(place), scenario.isTopic(place)))
                 .toList();
         this.endpoint = scenario.has(PUSH) ? Optional.of(new TestEndpoint(() -> 200)) : Optional.empty();
+    }
+
+    /** An automatic queue's name ends with its source. Its address gets the same name, so every protocol can use it. */
+    private String nameOf(int place) {
+        return stemOf(place) + (isTarget(place, AUTOMATIC_TARGET) ? cluster.prefix() + nameOf(place - 1) : "x");
+    }
+
+    private String stemOf(int place) {
+        return "%c%d-%d.".formatted(scenario.zones().charAt(place + 1), number, place);
+    }
+
+    private boolean isTarget(int place, Feature... states) {
+        return place == scenario.links().size() && scenario.has(states);
+    }
+
+    /** Returns the first destination as the producer names it. */
+    Destination entrance() {
+        var first = at(0);
+        if (scenario.has(QUALIFIED_NAME, WRONG_QUEUE_NAME)) {
+            return first.withQueue(scenario.has(QUALIFIED_NAME) ? first : first.deadLetters());
+        }
+        return scenario.has(PREFIXED_NAME) ? first.withAcceptorPrefix() : first;
     }
 
     Destination at(int place) {
@@ -68,13 +102,25 @@ final class Topology implements AutoCloseable {
                 .toList();
     }
 
-    List<Destination> queues() {
+    /** Returns the queues that exist now. */
+    List<Destination> queues() throws Exception {
+        var queues = new ArrayList<>(initialQueues());
+        if (scenario.has(AUTOMATIC_TARGET) && rest().exists(last())) {
+            queues.add(last());
+        }
+        return queues;
+    }
+
+    private List<Destination> initialQueues() {
         return Stream.of(
                         destinations,
                         oversizeQueues(),
+                        scenario.target().map(any -> last().deadLetters()).stream()
+                                .toList(),
                         scenario.has(REDRIVE) ? List.of(redriveQueue()) : List.<Destination>of())
                 .flatMap(List::stream)
                 .filter(destination -> !destination.isTopic())
+                .filter(queue -> !isTarget(destinations.indexOf(queue), MISSING_TARGET, AUTOMATIC_TARGET))
                 .toList();
     }
 
@@ -85,6 +131,13 @@ final class Topology implements AutoCloseable {
         return cluster.isSpread()
                 && cluster.outboxes().stream()
                         .anyMatch(outbox -> addresses.stream().anyMatch(outbox.address()::startsWith));
+    }
+
+    long messagesWaitingForTarget() {
+        return cluster.outboxes().stream()
+                .filter(outbox -> outbox.address().equals(last().address()))
+                .mapToLong(OutboxListing.Entry::messages)
+                .sum();
     }
 
     List<TestEndpoint.Post> pushed() {
@@ -106,15 +159,44 @@ final class Topology implements AutoCloseable {
                 xml.append("<expiry-address>%s</expiry-address>"
                         .formatted(at(place + 1).address()));
             }
-            if (scenario.has(PAGING)) {
+            if (scenario.has(PAGING) && !isTarget(place, DROPPING_TARGET, FULL_TARGET)) {
                 xml.append("<max-size-bytes>1</max-size-bytes><page-size-bytes>300K</page-size-bytes>");
             }
-            if (scenario.has(FULL_QUEUE) && place == scenario.firstQueue()) {
-                xml.append("<max-size-messages>1</max-size-messages><address-full-policy>FAIL</address-full-policy>");
-            }
-            xml.append("</address-setting>");
+            xml.append(stateSettings(place)).append("</address-setting>");
         }
         return xml.toString();
+    }
+
+    private String stateSettings(int place) {
+        if ((scenario.has(FULL_QUEUE) && place == scenario.firstQueue())
+                || (isTarget(place, DROPPING_TARGET, FULL_TARGET) && !isTargetOpen)) {
+            return "<max-size-messages>1</max-size-messages><address-full-policy>%s</address-full-policy>"
+                    .formatted(scenario.has(DROPPING_TARGET) ? "DROP" : "FAIL");
+        }
+        if (isTarget(place + 1, AUTOMATIC_TARGET)) {
+            return "<auto-create-%s-resources>true</auto-create-%1$s-resources><%1$s-queue-prefix>%s</%1$s-queue-prefix>"
+                    .formatted(
+                            scenario.endsWith(EXPIRY) ? "expiry" : "dead-letter", cluster.prefix() + stemOf(place + 1));
+        }
+        return isTarget(place, MISSING_TARGET)
+                ? "<auto-create-queues>false</auto-create-queues><auto-create-addresses>false</auto-create-addresses>"
+                : "";
+    }
+
+    /** Declares the target if the REST API cannot create it. */
+    String addresses() {
+        if (!scenario.has(DISABLED_TARGET, FILTERED_TARGET)) {
+            return "";
+        }
+        var isFiltered = scenario.has(FILTERED_TARGET);
+        var filter = isFiltered ? "<filter string=\"color = '%s'\"/>".formatted(scenario.acceptedColor()) : "";
+        return "<address name='%s'><anycast><queue name='%1$s' enabled='%s'>%s</queue></anycast></address>"
+                .formatted(last().address(), isFiltered || isTargetOpen, filter);
+    }
+
+    /** Makes the next configuration enable the target, or lift its limit. */
+    void openTarget() {
+        isTargetOpen = true;
     }
 
     String diverts() {
@@ -144,8 +226,11 @@ final class Topology implements AutoCloseable {
         for (var topic : topics()) {
             cmq().call("DeclareTopic", topic, Map.of());
         }
-        for (var queue : queues()) {
+        for (var queue : initialQueues()) {
             createQueue(queue);
+        }
+        if (scenario.hasFullTarget()) {
+            rest().call("POST", last().path() + "/batch-send", Map.of("messages", List.of(Map.of("body", FILLER))));
         }
         if (endpoint.isPresent()) {
             var push = Map.of("protocol", "http", "endpoint", endpoint.get().address(), "contentFormat", "SIMPLIFIED");
@@ -159,7 +244,9 @@ final class Topology implements AutoCloseable {
     void createQueue(Destination queue) throws Exception {
         var place = destinations.indexOf(queue);
         var isFirst = place == scenario.firstQueue();
-        rest().call("PUT", queue.path(), Map.of("orderedGroups", isFirst && scenario.has(ORDERED_GROUP)));
+        if (!isTarget(place, DISABLED_TARGET, FILTERED_TARGET)) {
+            rest().call("PUT", queue.path(), Map.of("orderedGroups", isFirst && scenario.has(ORDERED_GROUP)));
+        }
         if (!(isFirst && scenario.has(SIZE_LIMIT))) {
             rest().call("PATCH", queue.path(), "{\"maxMessageBytes\": null}");
         }

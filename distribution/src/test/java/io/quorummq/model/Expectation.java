@@ -4,6 +4,7 @@ package io.quorummq.model;
 import static io.quorummq.model.Feature.EXPIRY;
 import static io.quorummq.model.Feature.FILTERED_TARGET;
 import static io.quorummq.model.Feature.FULL_QUEUE;
+import static io.quorummq.model.Feature.MISSING_TARGET;
 import static io.quorummq.model.Feature.SELECTOR;
 import static io.quorummq.model.Feature.SIZE_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -84,12 +85,25 @@ final class Expectation {
         if (scenario.target().isEmpty() || matches) {
             return Fate.STORED;
         }
+        if (isDivertedBySession() && scenario.has(MISSING_TARGET)) {
+            return Fate.REJECTED;
+        }
         var zones = scenario.lastZones();
         return Fate.ofRefused(
                 scenario,
                 scenario.links().isEmpty()
                         ? isSentThroughOutbox()
                         : cluster.shardOf(zones.charAt(0)) != cluster.shardOf(zones.charAt(1)));
+    }
+
+    /** The sessions of these protocols create a divert's missing target on their shard, or else reject the send. */
+    private boolean isDivertedBySession() {
+        var zones = scenario.lastZones();
+        return scenario.endsWith(Feature.DIVERT)
+                && Set.of(Protocol.CORE, Protocol.OPENWIRE, Protocol.STOMP, Protocol.MQTT)
+                        .contains(scenario.sender())
+                && !isSentThroughOutbox()
+                && cluster.shardOf(zones.charAt(0)) == cluster.shardOf(zones.charAt(1));
     }
 
     /** Returns whether the messages stay in their queue if a client passes them to the target now. */

@@ -101,8 +101,11 @@ record ScenarioRules(Round round, Scenario scenario) {
 
     /** Returns whether the model can know if a message is forwarded to its target. */
     private boolean hasDefiniteShards() {
+        if (scenario.has(PREPARED) && round.disruptions().get(0) == Disruption.MOVED_LOGIN) {
+            return false;
+        }
         if (scenario.links().isEmpty()) {
-            return !(scenario.has(PREPARED) && round.disruptions().get(0) == Disruption.MOVED_LOGIN);
+            return true;
         }
         // Copies that wait in an outbox would also prevent the split for all other scenarios.
         var stallsSplit = scenario.lastZones().equals("cb")

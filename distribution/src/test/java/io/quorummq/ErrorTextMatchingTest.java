@@ -48,10 +48,7 @@ final class ErrorTextMatchingTest {
             Map.entry("LeaderBalancer", 1),
             Map.entry("LeaseParams", 1),
             Map.entry("StandbyStatusReport", 1),
-            // The state of a replica.
-            Map.entry("ClusterCommand", 1),
-            Map.entry("ClusterStatus", 1),
-            Map.entry("RecoverOptions", 1),
+
             // Errors within the engine.
             Map.entry("BatchDelivery", 1),
             Map.entry("RemoteNames", 1),

@@ -157,11 +157,6 @@ public enum CmqError {
         return create(text + " (" + explanation + ")", "", explanation, "");
     }
 
-    /** Recreates an exception from its {@linkplain CmqException#getMessage() text}, which another node has sent. */
-    public CmqException withText(String reported) {
-        return new CmqException(ErrorTexts.parse(code, moduleCode, reported));
-    }
-
     /** Creates an exception whose text includes a name, such as that of a missing parameter. */
     public CmqException naming(String name) {
         var shown = shortened(name);

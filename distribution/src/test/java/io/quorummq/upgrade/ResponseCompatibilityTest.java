@@ -11,7 +11,11 @@ import io.quorummq.control.protocol.ConfigRevision;
 import io.quorummq.control.protocol.CredentialListing;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.TenantListing;
+import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorDetails;
+import io.quorummq.core.ErrorKind;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
 import java.io.IOException;
@@ -97,6 +101,19 @@ final class ResponseCompatibilityTest {
 
         assertThat(JsonCodec.text(rejection)).isEqualTo(json);
         assertThatThrownBy(rejection::orThrow).isInstanceOf(CmqException.class).hasMessageContaining("it has queues");
+    }
+
+    @Test
+    void rejectionOfTenantChangeHasItsKindFromThatFeatureLevel() {
+        var error = CmqError.PARAMETERS_ERROR.because("tenant", "a").withKind(ErrorKind.TENANT_IN_USE);
+
+        var before = JsonCodec.text(TenantListing.rejecting(error, needed -> needed < FeatureLevel.ERROR_KINDS));
+        var after = JsonCodec.text(TenantListing.rejecting(error, FeatureLevel.LATEST));
+
+        assertThat(before).doesNotContain(ErrorDetails.MEMBER);
+        assertThatThrownBy(JsonCodec.parse(after, TenantListing.class)::orThrow)
+                .isInstanceOfSatisfying(
+                        CmqException.class, read -> assertThat(read.details()).isEqualTo(error.details()));
     }
 
     @Test

@@ -423,10 +423,7 @@ public final class ClusterCommand implements Runnable {
     }
 
     private static boolean isServing(ClusterStatus status) {
-        return status.shards().stream()
-                .allMatch(shard -> shard.replicas().stream()
-                        .anyMatch(replica -> replica.role().equals(ClusterStatus.ReplicaStatus.LEADER)
-                                && !replica.state().contains(ClusterStatus.ReplicaStatus.OPENING)));
+        return status.shards().stream().allMatch(ClusterStatus.ShardStatus::serves);
     }
 
     @Command(

@@ -8,7 +8,6 @@ import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.RecoverRequest;
 import io.quorummq.control.protocol.Call;
-import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.RecoveryPlan;
 import io.quorummq.core.thread.Poller;
 import java.nio.file.Path;
@@ -62,9 +61,11 @@ final class RecoverOptions {
         var hasLeader = poller.until(
                 START_MAX,
                 POLL_PERIOD,
-                () -> session.client().call(AdminCommands.status(false)).shards().get(shard).replicas().stream()
-                        .anyMatch(replica -> replica.role().equals(ReplicaStatus.LEADER)
-                                && !replica.state().contains(ReplicaStatus.OPENING)));
+                () -> session.client()
+                        .call(AdminCommands.status(false))
+                        .shards()
+                        .get(shard)
+                        .serves());
         if (!hasLeader) {
             command.getErr()
                     .println("quorummq: shard " + shard + " has no leader after " + START_MAX.toMinutes()

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorummq.core.ErrorTexts;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -61,10 +62,9 @@ public record ClusterStatus(
         }
 
         /** Returns whether a leader reports that its engine has loaded the shard. */
-        boolean serves() {
+        public boolean serves() {
             return replicas.stream()
-                    .anyMatch(one -> one.role().equals(ReplicaStatus.LEADER)
-                            && !one.state().contains(ReplicaStatus.OPENING));
+                    .anyMatch(one -> one.role().equals(ReplicaStatus.LEADER) && !ErrorTexts.isOpening(one.state()));
         }
 
         public Optional<ReplicaStatus> replica(String label) {
@@ -108,10 +108,10 @@ public record ClusterStatus(
         /**
          * The prefix of the state of a node that must not become the leader because it could not open its acceptors.
          */
-        public static final String CANNOT_SERVE = "cannot serve JMS and AMQP";
+        public static final String CANNOT_SERVE = ErrorTexts.CANNOT_SERVE;
 
         /** The state of a leader whose engine is still starting. */
-        public static final String OPENING = "opens its queues";
+        public static final String OPENING = ErrorTexts.OPENING;
 
         /** The largest lag that counts as up to date. Under load, some entries are always in flight. */
         private static final long LAG_ENTRIES_MAX = 200;

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorDetails;
+import io.quorummq.core.ErrorTexts;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
@@ -16,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +27,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param statistics the usage of the tenants' parts that the sender owns, if it was requested
  * @param rejection why the sender rejects a change of a tenant, which is error 4000/10110 for the client
+ * @param details the {@linkplain ErrorDetails#members details} of that error, or nothing from an older node
  */
 public record TenantListing(
         List<Tenant> records,
         List<TenantStatistics> statistics,
-        @Nullable String rejection) {
+        @Nullable String rejection,
+        Map<String, String> details) {
     private static final String REJECTION = "rejection";
 
     /** Makes defensive copies of the lists. */
@@ -37,18 +43,26 @@ public record TenantListing(
     }
 
     public static TenantListing of(List<Tenant> records) {
-        return new TenantListing(records, List.of(), null);
+        return new TenantListing(records, List.of(), null, Map.of());
     }
 
     /** Returns the response of a shard that rejects a change of a tenant. */
-    public static TenantListing rejecting(CmqException error) {
-        return new TenantListing(List.of(), List.of(), String.valueOf(error.getMessage()));
+    public static TenantListing rejecting(CmqException error, FeatureLevel level) {
+        var hasDetails = error.error() == CmqError.PARAMETERS_ERROR && level.allows(FeatureLevel.ERROR_KINDS);
+        return new TenantListing(
+                List.of(),
+                List.of(),
+                error.details().text(),
+                hasDetails ? error.details().members() : Map.of());
     }
 
     /** Returns this listing, or throws {@link CmqException} if it is a rejection. */
     public TenantListing orThrow() {
         if (rejection != null) {
-            throw CmqError.PARAMETERS_ERROR.withText(rejection);
+            var text = rejection;
+            var error = CmqError.PARAMETERS_ERROR;
+            throw new CmqException(ErrorDetails.of(text, details)
+                    .orElseGet(() -> ErrorTexts.parse(error.code(), error.moduleCode(), text)));
         }
         return this;
     }
@@ -66,7 +80,11 @@ public record TenantListing(
                                 JsonMembers.number(one, "messages"),
                                 JsonMembers.number(one, "throttled")))
                         .toList(),
-                json.path(REJECTION).textValue());
+                json.path(REJECTION).textValue(),
+                json.path(ErrorDetails.MEMBER)
+                        .propertyStream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, member -> member.getValue().asText())));
     }
 
     private static Tenant tenant(JsonNode one) {
@@ -91,12 +109,14 @@ public record TenantListing(
 
     @JsonValue
     Map<String, Object> toJson() {
-        return rejection != null
-                ? Map.of(REJECTION, rejection)
-                : Map.of(
-                        "records", records.stream().map(TenantListing::members).toList(),
-                        "statistics",
-                                statistics.stream().map(TenantListing::members).toList());
+        if (rejection != null) {
+            return details.isEmpty()
+                    ? Map.of(REJECTION, rejection)
+                    : Map.of(REJECTION, rejection, ErrorDetails.MEMBER, details);
+        }
+        return Map.of(
+                "records", records.stream().map(TenantListing::members).toList(),
+                "statistics", statistics.stream().map(TenantListing::members).toList());
     }
 
     private static Map<String, Object> members(Tenant tenant) {

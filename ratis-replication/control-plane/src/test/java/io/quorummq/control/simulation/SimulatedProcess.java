@@ -130,7 +130,7 @@ final class SimulatedProcess {
                 firstElection,
                 node::isDiskFull);
         leaders = new LeaderDirectory(self, shards, () -> !node.isDiskFull(), peers, scheduler);
-        tenants = new TenantPlacement(shards, layout, id -> Optional.empty(), scheduler);
+        tenants = new TenantPlacement(shards, layout, FeatureLevel.LATEST, id -> Optional.empty(), scheduler);
         var list = new ArrayList<NodeService>(
                 List.of(layout, newShardCheck, dataReplicas, splits, leaders, firstElection, tenants));
         list.add(new EmptyOutboxes());

@@ -12,6 +12,7 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantOwnership;
 import io.quorummq.core.tenant.Tenants;
@@ -20,6 +21,7 @@ import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Scheduler;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +57,7 @@ final class OwnerCommands {
             "tenant-statistics", Target.SHARD_LEADER, Empty.class, TenantListing.class, ATTEMPT_MAX);
 
     private final Shards shards;
+    private final FeatureLevel level;
     private final Scheduler scheduler;
 
     /** Holds a {@link TenantListing} with one record, as JSON. */
@@ -66,9 +69,10 @@ final class OwnerCommands {
         }
     }
 
-    OwnerCommands(Shards shards, Scheduler scheduler) {
+    OwnerCommands(Shards shards, FeatureLevel level, Scheduler scheduler) {
         this.scheduler = scheduler;
         this.shards = shards;
+        this.level = level;
     }
 
     private static CommandType<RecordRequest, TenantListing> changeOfRecord(String name) {
@@ -76,7 +80,7 @@ final class OwnerCommands {
                 name, Target.DATA_SHARD_LEADER, RecordRequest.class, TenantListing.class, ATTEMPT_MAX);
     }
 
-    static List<CommandHandler<?, ?>> handlers() {
+    List<CommandHandler<?, ?>> handlers() {
         return List.of(
                 CommandHandler.of(
                         ADOPT,
@@ -85,7 +89,7 @@ final class OwnerCommands {
                                 .adopt(request.tenant())
                                 .thenApply(
                                         known -> TenantListing.of(known.stream().toList())))),
-                CommandHandler.of(RESTORE_PART, OwnerCommands::restorePart),
+                CommandHandler.of(RESTORE_PART, this::restoreOwnPart),
                 handler(DROP, TenantOwnership::drop),
                 handler(REQUIRE_EMPTY, TenantOwnership::requireEmpty),
                 handler(MERGE_RANGES, TenantOwnership::mergeRanges),
@@ -99,7 +103,7 @@ final class OwnerCommands {
                 CommandHandler.immediate(STATISTICS, (request, context) -> statisticsOf(tenants(context.leader()))));
     }
 
-    private static CommandHandler<RecordRequest, TenantListing> handler(
+    private CommandHandler<RecordRequest, TenantListing> handler(
             CommandType<RecordRequest, TenantListing> type,
             BiFunction<TenantOwnership, Tenant, CompletionStage<Void>> change) {
         return CommandHandler.of(
@@ -109,7 +113,7 @@ final class OwnerCommands {
                                 .thenApply(done -> TenantListing.of(List.of()))));
     }
 
-    private static CompletableFuture<TenantListing> restorePart(RecordRequest request, CommandContext context) {
+    private CompletableFuture<TenantListing> restoreOwnPart(RecordRequest request, CommandContext context) {
         return respond(tenants(context.leader())
                 .ownership()
                 .restorePart(request.tenant())
@@ -129,13 +133,13 @@ final class OwnerCommands {
     /** Reads the records last, so that a tenant that is missing from the statistics has a record of where it went. */
     static TenantListing statisticsOf(Tenants tenants) {
         var statistics = tenants.statistics(any -> true);
-        return new TenantListing(tenants.ownership().records(), statistics, null);
+        return new TenantListing(tenants.ownership().records(), statistics, null, Map.of());
     }
 
-    private static CompletableFuture<TenantListing> respond(CompletionStage<TenantListing> result) {
+    private CompletableFuture<TenantListing> respond(CompletionStage<TenantListing> result) {
         return result.toCompletableFuture().exceptionally(failure -> {
             if (FutureFailure.cause(failure) instanceof CmqException rejection) {
-                return TenantListing.rejecting(rejection);
+                return TenantListing.rejecting(rejection, level);
             }
             throw new CompletionException(FutureFailure.cause(failure));
         });

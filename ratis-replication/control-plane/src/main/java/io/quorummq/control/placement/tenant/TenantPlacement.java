@@ -14,6 +14,7 @@ import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.ErrorKind;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.tenant.Tenant;
@@ -69,19 +70,20 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     record TenantRequest(TenantName tenant) {}
 
-    public TenantPlacement(Shards shards, ReplicatedLayout layout, Credentials credentials, Scheduler scheduler) {
+    public TenantPlacement(
+            Shards shards, ReplicatedLayout layout, FeatureLevel level, Credentials credentials, Scheduler scheduler) {
         this.shards = shards;
         this.layout = layout;
         this.credentials = credentials;
         this.scheduler = scheduler;
         this.thread = scheduler.newPool("tenant-placement", 1, WAITING_CHANGES_MAX);
-        this.owners = new OwnerCommands(shards, scheduler);
+        this.owners = new OwnerCommands(shards, level, scheduler);
         this.collector = new StatisticsCollector(owners);
     }
 
     @Override
     public List<CommandHandler<?, ?>> commands() {
-        var handlers = new ArrayList<>(OwnerCommands.handlers());
+        var handlers = new ArrayList<>(owners.handlers());
         handlers.add(CommandHandler.of(RECONCILE, (request, context) -> settle(request.tenant())));
         return handlers;
     }

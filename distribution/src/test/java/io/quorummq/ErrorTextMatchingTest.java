@@ -48,10 +48,6 @@ final class ErrorTextMatchingTest {
             Map.entry("LeaderBalancer", 1),
             Map.entry("LeaseParams", 1),
             Map.entry("StandbyStatusReport", 1),
-            // The state of a replica.
-            Map.entry("ClusterCommand", 1),
-            Map.entry("ClusterStatus", 1),
-            Map.entry("RecoverOptions", 1),
             // The reason that a dead letter stores.
             Map.entry("Undeliverable", 1));
 

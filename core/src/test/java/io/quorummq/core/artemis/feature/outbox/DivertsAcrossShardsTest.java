@@ -100,9 +100,7 @@ final class DivertsAcrossShardsTest {
         }
         await().atMost(PATIENCE).until(() -> shards.source.gate("near").expireReferences((Filter) null) == 1);
 
-        var server = (target.equals("expired") ? shards.source : shards.owner)
-                .engine()
-                .server();
+        var server = (target.equals("expired") ? shards.source : shards.owner).server();
         await().atMost(PATIENCE)
                 .until(() -> server.locateQueue("EXP.near"), queue -> queue != null && queue.getMessageCount() == 1);
     }
@@ -258,10 +256,7 @@ final class DivertsAcrossShardsTest {
     void deadLetterThatArisesWhileATopicIsCopiedHasTheLargerSizeLimit() throws Exception {
         configure("<address-setting match='near'><dead-letter-address>far</dead-letter-address></address-setting>", "");
         shards.owner.create("far", QueueAttributes.DEFAULT);
-        shards.source
-                .engine()
-                .server()
-                .createQueue(QueueConfiguration.of("near").setEnabled(false));
+        shards.source.server().createQueue(QueueConfiguration.of("near").setEnabled(false));
         var topics = new TestTopics(shards.source);
         topics.create("news");
         topics.subscribe("news", "all", "near");

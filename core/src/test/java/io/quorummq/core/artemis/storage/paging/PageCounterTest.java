@@ -4,9 +4,9 @@ package io.quorummq.core.artemis.storage.paging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.queue.MessageEnd;
-import io.quorummq.core.artemis.engine.TestEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

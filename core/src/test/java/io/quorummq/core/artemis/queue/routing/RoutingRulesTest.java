@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.engine;
+package io.quorummq.core.artemis.queue.routing;
 
 import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorummq.core.artemis.engine.ForwardingShards;
+import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.engine.TestQueueAttributes;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.message.DeduplicationId;

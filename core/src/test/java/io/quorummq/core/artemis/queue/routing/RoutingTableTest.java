@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.engine;
+package io.quorummq.core.artemis.queue.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.artemis.engine.ForwardingShards;
+import io.quorummq.core.artemis.engine.TestEngine;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.engine;
+package io.quorummq.core.artemis.queue.routing;
 
 import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -9,6 +9,9 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.Limits;
+import io.quorummq.core.artemis.engine.RawMqttClient;
+import io.quorummq.core.artemis.engine.RawProducer;
+import io.quorummq.core.artemis.engine.TestTopics;
 import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.message.NewMessage;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.engine;
+package io.quorummq.core.artemis.protocol.mqtt;
 
 import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_5;
 import static io.quorummq.core.artemis.engine.RawMqttClient.clean;
@@ -12,6 +12,11 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.quorummq.core.artemis.engine.LinkedShards;
+import io.quorummq.core.artemis.engine.MqttTestFixture;
+import io.quorummq.core.artemis.engine.RawMqttClient;
+import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.feature.remote.RemoteConsumersTest;
 import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.QueueAttributes;
@@ -174,7 +179,7 @@ final class MqttDoubleColonTest {
         mqtt.engine.create("bystander", QueueAttributes.DEFAULT);
         var client = mqtt.connect(persistent(MQTT_5, "stored"));
         client.subscribe("near/stored", 1);
-        var state = MQTTStateManager.getInstance(mqtt.engine.engine().server()).getSessionState("stored");
+        var state = MQTTStateManager.getInstance(mqtt.engine.server()).getSessionState("stored");
         state.removeSubscription("near/stored");
         state.addSubscription(
                 SubscriptionItem.of(new MqttTopicSubscription("near/stored::bystander", MqttQoS.AT_LEAST_ONCE), null));
@@ -192,7 +197,7 @@ final class MqttDoubleColonTest {
 
     @Test
     void valueThatAnEarlierReleaseHasRetainedLastsUntilItIsReplaced() throws Exception {
-        var server = mqtt.engine.engine().server();
+        var server = mqtt.engine.server();
         var queue = server.createQueue(QueueConfiguration.of("$sys.mqtt.retain.near.old.a::9"));
         var value = new CoreMessage(server.getStorageManager().generateID(), 100).setAddress("near.old.a::9");
         value.getBodyBuffer().writeBytes("old".getBytes(UTF_8));
@@ -284,7 +289,6 @@ final class MqttDoubleColonTest {
         var sides = List.of("near", "far");
         for (var side : sides) {
             shards.shard(sides.indexOf(side))
-                    .engine()
                     .server()
                     .addAddressInfo(new AddressInfo(side + ".declared").addRoutingType(RoutingType.MULTICAST));
             var subscriber = mqtt.subscriber(filter.replace("@", side));

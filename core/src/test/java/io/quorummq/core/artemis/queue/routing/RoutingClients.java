@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.engine;
+package io.quorummq.core.artemis.queue.routing;
 
 import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageSelection;
 import io.quorummq.core.message.NewMessage;
@@ -68,7 +69,7 @@ final class RoutingClients implements AutoCloseable {
     }
 
     ActiveMQServer server() {
-        return engine.engine().server();
+        return engine.server();
     }
 
     Queue queue(String name) {

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.engine;
+package io.quorummq.core.artemis.queue.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.Limits;
-import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.management.QueueBalance;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.BalanceCheck;
@@ -117,7 +117,7 @@ final class BalanceTest {
 
         sendOne();
         engine.sendTo("orders", "later", Duration.ofMinutes(10));
-        engine.engine().server().destroyQueue(SimpleString.of("orders"));
+        engine.server().destroyQueue(SimpleString.of("orders"));
         await().until(() -> engine.broker().dropped(MessageEnd.QUEUE_DELETED) == 2);
     }
 
@@ -187,7 +187,7 @@ final class BalanceTest {
     @Test
     void catchesDeadLetterThatNoQueueHasStored() throws Exception {
         var ref = engine.gate().removeReferenceWithID(sendOne());
-        var tx = new TransactionImpl(engine.engine().server().getStorageManager());
+        var tx = new TransactionImpl(engine.server().getStorageManager());
 
         engine.gate().acknowledge(tx, ref, AckReason.KILLED, null, false);
         tx.commit();

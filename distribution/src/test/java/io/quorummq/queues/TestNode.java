@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,10 +15,12 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.queue.Imbalance;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.localcluster.PortReservation;
 import io.quorummq.node.Node;
 import io.quorummq.system.ReservedPorts;
+import io.quorummq.testing.LastingDifferences;
 import io.quorummq.testing.RemoteMode;
 import java.io.IOException;
 import java.net.URI;
@@ -164,16 +167,20 @@ public final class TestNode implements AutoCloseable, InstantSource {
     /** Checks that the node can account for every message, and stops it. */
     private void stop() {
         try (var stopping = node) {
+            var unbalanced = new LastingDifferences<>(
+                    () -> stopping.brokers().stream()
+                            .flatMap(broker -> broker.imbalances().stream())
+                            .collect(groupingBy(Imbalance::queue)),
+                    Duration.ofSeconds(30));
             await().pollInSameThread()
                     .dontCatchUncaughtExceptions()
                     .pollDelay(Duration.ZERO)
-                    .atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(stopping.brokers()).allSatisfy(broker -> {
-                        assertThat(broker.imbalances()).isEmpty();
-                        assertThat(broker.dropped(MessageEnd.UNEXPLAINED))
-                                .as("unexplained removals")
-                                .isZero();
-                    }));
+                    .forever()
+                    .until(unbalanced::poll);
+            assertThat(unbalanced.remaining()).as("unbalanced queues").isEmpty();
+            assertThat(stopping.brokers())
+                    .as("unexplained removals")
+                    .allMatch(broker -> broker.dropped(MessageEnd.UNEXPLAINED) == 0);
         }
     }
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.testing.LastingDifferences;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
 
 /** The check with which the fixtures end a test: the broker can account for every message. */
 public final class BalanceCheck {
@@ -18,23 +18,17 @@ public final class BalanceCheck {
         verify(broker, PATIENCE);
     }
 
-    /** Waits until each queue has been balanced once, because clients may still be running. */
     public static void verify(Broker broker, Duration patience) {
-        var open = new ArrayList<>(broker.imbalances());
-        if (!open.isEmpty()) {
+        var unbalanced = new LastingDifferences<>(
+                () -> broker.imbalances().stream().collect(groupingBy(Imbalance::queue)), patience);
+        if (!unbalanced.poll()) {
             await().pollInSameThread()
                     .dontCatchUncaughtExceptions()
                     .pollInterval(Duration.ofMillis(5))
-                    .atMost(patience)
-                    .untilAsserted(() -> {
-                        var names = open.stream().map(Imbalance::queue).collect(Collectors.toSet());
-                        open.clear();
-                        broker.imbalances().stream()
-                                .filter(one -> names.contains(one.queue()))
-                                .forEach(open::add);
-                        assertThat(open).as("unbalanced queues").isEmpty();
-                    });
+                    .forever()
+                    .until(unbalanced::poll);
         }
+        assertThat(unbalanced.remaining()).as("unbalanced queues").isEmpty();
         assertThat(broker.dropped(MessageEnd.UNEXPLAINED))
                 .as("messages removed without a stated reason")
                 .isZero();

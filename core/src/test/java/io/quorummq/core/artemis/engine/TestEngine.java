@@ -559,10 +559,13 @@ public final class TestEngine implements AutoCloseable {
 
     @Override
     public void close() {
-        if (front != null) {
-            front.close();
+        try {
+            if (front != null) {
+                front.close();
+            }
+        } finally {
+            stop();
         }
-        stop();
     }
 
     private void stop() {

@@ -122,6 +122,15 @@ final class QueueOperatorCommandsTest {
     }
 
     @Test
+    void showFindsTheBalanceInAnyLetterCase() {
+        shell.out("queue create Ledger");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(shell.out("queue show LEDGER")).contains("balance.held"));
+        shell.out("queue delete Ledger");
+    }
+
+    @Test
     void showSendClearAndDeleteWorkForQueuesThatCmqActionsReject() {
         for (var name : List.of("quorummq.mine", "issue#7")) {
             try (var cmq = node.cmq()) {

@@ -96,9 +96,11 @@ public final class QueueCommand implements Runnable {
             @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
             @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
-            var named = new NamedQueueClient(client, queue);
-            var description = named.describe();
-            var balance = named.balance();
+            var description = new NamedQueueClient(client, queue).describe();
+            // Only the CMQ actions ignore the letter case of a name.
+            var exactName =
+                    description.members().getOrDefault("queueName", queue).toString();
+            var balance = new NamedQueueClient(client, exactName).balance();
             if (json) {
                 var members = new LinkedHashMap<>(description.members());
                 balance.ifPresent(found -> members.put("balance", found.members()));

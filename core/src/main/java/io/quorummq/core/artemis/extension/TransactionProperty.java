@@ -7,6 +7,7 @@ public enum TransactionProperty {
     OPEN_TRANSACTION,
     PAGED_ADDRESSES,
     HAS_ROUTED_COPY,
+    PENDING_COUNTS,
     XA_TENANT,
     SPLIT_BRANCH,
     LAST_MOVE,

@@ -142,6 +142,66 @@ final class BalanceTest {
     }
 
     @Test
+    void duplicateAppearsInTheBalanceOfItsQueue() throws Exception {
+        try (var connection = engine.core()) {
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue("orders"));
+            var message = session.createMessage();
+            message.setStringProperty("_AMQ_DUPL_ID", "once");
+            producer.send(message);
+            producer.send(message);
+        }
+
+        awaitBalance(new QueueBalance(0, 2, Map.of(MessageEnd.DUPLICATE, 1L), 1));
+    }
+
+    @Test
+    void removalOfADeliveredMessageFromANonDestructiveQueueIsNoLoss() throws Exception {
+        var id = sendOne();
+        engine.gate().setNonDestructive(true);
+        try (var connection = engine.core()) {
+            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var message = session.createConsumer(session.createQueue("orders")).receive(20_000);
+
+            engine.gate().deleteReference(id);
+            message.acknowledge();
+        }
+
+        awaitBalance(new QueueBalance(0, 1, Map.of(MessageEnd.PURGED, 1L), 0));
+    }
+
+    @Test
+    void purgeForLackOfConsumersStaysExpectedWhenOneAttaches() throws Exception {
+        var ref = engine.gate().removeReferenceWithID(sendOne());
+        engine.gate().setPurgeOnNoConsumers(true);
+        try (var connection = engine.core()) {
+            var session = connection.createSession();
+            session.createConsumer(session.createQueue("orders"));
+
+            engine.gate().acknowledge(null, ref, AckReason.KILLED, null, false);
+        }
+
+        awaitBalance(new QueueBalance(0, 1, Map.of(MessageEnd.NO_CONSUMER, 1L), 0));
+    }
+
+    @Test
+    void transactionKeepsOneOperationForAllItsCounts() throws Exception {
+        var tx = new TransactionImpl(engine.engine().server().getStorageManager());
+        var ledger = engine.gate().ledger();
+        for (var i = 0; i < 100; i++) {
+            ledger.entered(1, tx);
+            ledger.left(MessageEnd.FILTERED, 1, tx);
+        }
+        assertThat(tx.getAllOperations()).hasSize(1);
+
+        tx.commit();
+        ledger.entered(1, tx);
+        ledger.left(MessageEnd.FILTERED, 1, tx);
+
+        awaitBalance(new QueueBalance(0, 101, Map.of(MessageEnd.FILTERED, 101L), 0));
+    }
+
+    @Test
     void catchesMessageTakenFromTheListAndForgotten() {
         sendOne();
 

@@ -210,7 +210,7 @@ final class BatchDelivery {
         }
         var id = envelope.deduplicates() ? message.getDuplicateIDBytes() : null;
         if (id != null && isDuplicate(address, id)) {
-            context.drops().record(MessageEnd.DUPLICATE, address, null, message, tx);
+            context.drops().record(MessageEnd.DUPLICATE, address, destination.queue(), message, tx);
             EncodedMessage.discard(message);
             return RoutingOutcome.Accepted.DUPLICATE;
         }

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.queue.balance;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.RoutedCopy;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
-import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -43,7 +42,7 @@ public final class Drops {
             balanced.ledger().entered(1, tx);
             balanced.ledger().left(reason, 1, tx);
         } else {
-            AfterCommit.orNow(tx, () -> add(reason, address, 1));
+            PendingCounts.add(tx, new AtAddress(this, reason, address), 1);
         }
         if (tx != null) {
             RoutedCopy.mark(tx);
@@ -78,5 +77,12 @@ public final class Drops {
     /** Returns the number of messages that were dropped for the reason since the engine started. */
     public long count(MessageEnd reason) {
         return counts.get(reason);
+    }
+
+    private record AtAddress(Drops drops, MessageEnd reason, SimpleString address) implements PendingCounts.Counter {
+        @Override
+        public void add(long messages) {
+            drops.add(reason, address, messages);
+        }
     }
 }

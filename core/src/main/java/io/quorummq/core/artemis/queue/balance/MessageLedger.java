@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.balance;
 
-import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import io.quorummq.core.management.QueueBalance;
 import io.quorummq.core.queue.MessageEnd;
 import java.util.Set;
@@ -24,6 +23,7 @@ public final class MessageLedger {
     private final Drops drops;
     private final AtomicLong initial = new AtomicLong();
     private final AtomicLong entered = new AtomicLong();
+    private final PendingCounts.Counter arrivals = entered::addAndGet;
     private final EndCounts left = new EndCounts();
 
     /** The IDs of the copies that are on their way from a delay bucket. */
@@ -55,7 +55,7 @@ public final class MessageLedger {
     }
 
     public void entered(long messages, @Nullable Transaction tx) {
-        AfterCommit.orNow(tx, () -> entered.addAndGet(messages));
+        PendingCounts.add(tx, arrivals, messages);
     }
 
     /** Announces a copy that the transaction is about to route from a delay bucket, and that has entered before. */
@@ -76,8 +76,10 @@ public final class MessageLedger {
             AckReason reason,
             @Nullable ServerConsumer consumer,
             boolean delivering) {
+        // A delivered message stays in a non-destructive queue, where an operator can remove it.
+        var isMarked = ref.isInDelivery() && !queue.isNonDestructive();
         // Bridges and outboxes are not server consumers, and a bridge can acknowledge before the message is marked.
-        var isByConsumer = consumer != null || (delivering && (tx == null || ref.isInDelivery()));
+        var isByConsumer = consumer != null || (delivering && (tx == null || isMarked));
         var end = RemovalReasons.take(tx, ref, reason, isByConsumer);
         if (end != null && !(end == MessageEnd.ACKNOWLEDGED && queue.isNonDestructive())) {
             left(end, 1, tx);
@@ -92,12 +94,7 @@ public final class MessageLedger {
 
     public void left(MessageEnd end, long messages, @Nullable Transaction tx) {
         var actual = end == MessageEnd.PURGED || end == MessageEnd.UNEXPLAINED ? causeOfPurge(end) : end;
-        AfterCommit.orNow(tx, () -> {
-            left.add(actual, messages);
-            if (actual.isDrop() && messages > 0) {
-                drops.add(actual, queue.getName(), messages);
-            }
-        });
+        PendingCounts.add(tx, new Departures(this, actual), messages);
     }
 
     /** In these two states, Artemis purges the queue and also deletes the messages that return to it later. */
@@ -105,7 +102,9 @@ public final class MessageLedger {
         if (isDeleted) {
             return MessageEnd.QUEUE_DELETED;
         }
-        return queue.isPurgeOnNoConsumers() && queue.getConsumerCount() == 0 ? MessageEnd.NO_CONSUMER : otherwise;
+        // A new consumer can attach while Artemis deletes the messages of a rollback.
+        var isByArtemis = otherwise == MessageEnd.UNEXPLAINED || queue.getConsumerCount() == 0;
+        return queue.isPurgeOnNoConsumers() && isByArtemis ? MessageEnd.NO_CONSUMER : otherwise;
     }
 
     /** Records that the deletion of the queue has begun. */
@@ -116,5 +115,15 @@ public final class MessageLedger {
     /** Returns the balance, given the number of the queue's messages that the engine has found in delay buckets. */
     public QueueBalance balance(long foundInBuckets) {
         return new QueueBalance(initial.get() + foundInBuckets, entered.get(), left.snapshot(), queue.heldCount());
+    }
+
+    private record Departures(MessageLedger ledger, MessageEnd end) implements PendingCounts.Counter {
+        @Override
+        public void add(long messages) {
+            ledger.left.add(end, messages);
+            if (end.isDrop() && messages > 0) {
+                ledger.drops.add(end, ledger.queue.getName(), messages);
+            }
+        }
     }
 }

@@ -72,7 +72,8 @@ public final class UnstoredMessages {
     }
 
     void addDuplicate(Routing routing) {
-        drops.record(MessageEnd.DUPLICATE, routing.address, null, routing.message, routing.tx);
+        var meant = new TargetInspector(server).whyNoQueue(routing).map(NotStored::queue);
+        drops.record(MessageEnd.DUPLICATE, routing.address, meant.orElse(null), routing.message, routing.tx);
     }
 
     /**

@@ -42,18 +42,4 @@ public final class AfterCommit {
             }
         });
     }
-
-    /** Runs the work when the transaction commits. Without a transaction, runs it at once and waits for no write. */
-    public static void orNow(@Nullable Transaction tx, Runnable work) {
-        if (tx == null) {
-            work.run();
-            return;
-        }
-        tx.addOperation(new TransactionOperationAbstract() {
-            @Override
-            public void afterCommit(Transaction committed) {
-                work.run();
-            }
-        });
-    }
 }

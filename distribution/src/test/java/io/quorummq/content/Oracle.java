@@ -8,6 +8,7 @@ import io.quorummq.content.AmqpDecoder.Symbol;
 import io.quorummq.content.Content.Serialized;
 import io.quorummq.content.Content.Untyped;
 import io.quorummq.content.Route.Step;
+import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -98,9 +99,24 @@ final class Oracle {
         return true;
     }
 
+    private static String textOf(@Nullable Object value) {
+        return value instanceof ByteBuffer bytes ? "x".repeat(bytes.limit()) : String.valueOf(value);
+    }
+
+    /** The limit applies to all fields together, so one that nearly reaches it leaves no room for a small one. */
+    private int bytesOfFields() {
+        return message.content().parts().entrySet().stream()
+                .filter(part -> part.getKey().startsWith(Content.PROPERTY)
+                        || Wire.REST.fields().contains(part.getKey()))
+                .mapToInt(part -> textOf(Conversions.nearest(part.getValue())).getBytes(UTF_8).length)
+                .filter(bytes -> bytes <= MessageMetadataReader.BYTES_MAX)
+                .sum();
+    }
+
     private boolean mayBeOmitted(@Nullable Object value) {
-        var text = value instanceof ByteBuffer bytes ? "x".repeat(bytes.limit()) : String.valueOf(value);
-        var isLarge = text.getBytes(UTF_8).length > (receiver == Wire.MQTT ? FIELD_BYTES * 3 / 4 : FIELD_BYTES);
+        var text = textOf(value);
+        var isLarge = Math.max(text.getBytes(UTF_8).length, bytesOfFields())
+                > (receiver == Wire.MQTT ? FIELD_BYTES * 3 / 4 : FIELD_BYTES);
         return value == null
                 || switch (receiver) {
                     case STOMP -> text.contains("\0") && (value instanceof String || value instanceof Character);

@@ -10,6 +10,7 @@ public enum TransactionProperty {
     XA_TENANT,
     SPLIT_BRANCH,
     LAST_MOVE,
+    LAST_EXPIRY,
     HOP_COUNT,
     REMOTE_ACKS,
     IS_POSTPONED,

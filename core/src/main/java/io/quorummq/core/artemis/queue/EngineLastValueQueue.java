@@ -22,7 +22,6 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.apache.activemq.artemis.core.server.QueueFactory;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
@@ -45,7 +44,7 @@ final class EngineLastValueQueue extends LastValueQueue
             @Nullable Filter filter,
             @Nullable PageSubscription pages,
             ActiveMQServer server,
-            QueueFactory factory,
+            GateQueueFactory factory,
             EngineContext context) {
         super(
                 configuration,
@@ -53,7 +52,7 @@ final class EngineLastValueQueue extends LastValueQueue
                 pages == null ? null : pages.getPagingStore(),
                 pages,
                 server.getScheduledPool(),
-                server.getPostOffice(),
+                factory.postOffice(),
                 server.getStorageManager(),
                 server.getAddressSettingsRepository(),
                 server.getExecutorFactory().getExecutor(),
@@ -143,7 +142,7 @@ final class EngineLastValueQueue extends LastValueQueue
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
-        if (!moves.keeps(tx, ref, reason, delivering)) {
+        if (!moves.takesOver(tx, ref, reason, consumer, delivering)) {
             ledger.acknowledging(tx, ref, reason, consumer, delivering);
             super.acknowledge(tx, ref, reason, consumer, delivering);
         }

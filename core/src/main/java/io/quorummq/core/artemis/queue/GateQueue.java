@@ -46,7 +46,6 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.apache.activemq.artemis.core.server.QueueFactory;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
@@ -100,7 +99,7 @@ public final class GateQueue extends QueueImpl
             @Nullable Filter filter,
             @Nullable PageSubscription pages,
             ActiveMQServer server,
-            QueueFactory factory,
+            GateQueueFactory factory,
             EngineContext context,
             XaBranchTracker branches) {
         super(
@@ -109,7 +108,7 @@ public final class GateQueue extends QueueImpl
                 pages == null ? null : pages.getPagingStore(),
                 pages,
                 server.getScheduledPool(),
-                server.getPostOffice(),
+                factory.postOffice(),
                 server.getStorageManager(),
                 server.getAddressSettingsRepository(),
                 server.getExecutorFactory().getExecutor(),
@@ -418,7 +417,7 @@ public final class GateQueue extends QueueImpl
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
-        if (moves.keeps(tx, ref, reason, delivering)) {
+        if (moves.takesOver(tx, ref, reason, consumer, delivering)) {
             return;
         }
         var lease = table.isEmpty() || isNonDestructive() ? Optional.<Lease>empty() : table.lease(ref.getMessageID());

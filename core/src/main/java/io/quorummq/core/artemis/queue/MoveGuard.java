@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.routing.QueuePostOffice;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.queue.MessageEnd;
@@ -22,6 +23,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
@@ -53,7 +55,7 @@ final class MoveGuard {
         int run(Filter filter) throws Exception;
     }
 
-    private record Kept(MessageReference ref, boolean isUnread, NotStored failure) {}
+    private record Kept(MessageReference ref, boolean isUnread, String failure) {}
 
     private static final class Request {
         private final SimpleString source;
@@ -99,7 +101,7 @@ final class MoveGuard {
         }
         if (!request.kept.isEmpty()) {
             var text = "messages stay in queue " + queue.getName() + ", because "
-                    + request.kept.get(0).failure().describe();
+                    + request.kept.get(0).failure();
             if (matched == request.kept.size()) {
                 throw new ActiveMQIllegalStateException("the " + text);
             }
@@ -127,19 +129,38 @@ final class MoveGuard {
         }
     }
 
-    /** Returns whether an acknowledgement must be left out because it ends a failed move. The message then stays. */
-    boolean keeps(@Nullable Transaction tx, MessageReference ref, AckReason reason, boolean delivering) {
-        var outcome = tx == null ? null : MessageRouter.takeOutcomeOfMove(tx);
-        if (tx == null || outcome == null) {
+    /**
+     * Returns whether the queue must leave out an acknowledgement. It either ends a failed move, so that the message stays,
+     * or has been made in the transaction of an expired message's copy.
+     */
+    boolean takesOver(
+            @Nullable Transaction tx,
+            MessageReference ref,
+            AckReason reason,
+            @Nullable ServerConsumer consumer,
+            boolean delivering)
+            throws Exception {
+        if (tx == null) {
             return false;
         }
-        var request = reason == AckReason.EXPIRED ? null : REQUEST.get();
-        if (request != null) {
-            return keeps(request, tx, ref, outcome);
+        if (reason != AckReason.EXPIRED) {
+            var outcome = MessageRouter.takeOutcomeOfMove(tx);
+            var request = REQUEST.get();
+            return outcome != null && request != null && keeps(request, tx, ref, outcome);
         }
-        if (!(outcome instanceof NotStored failure)) {
+        var expiry = QueuePostOffice.takeExpiry(tx);
+        if (expiry == null) {
             return false;
         }
+        if (expiry.failure() == null) {
+            queue.acknowledge(expiry.tx(), ref, reason, consumer, delivering);
+        } else {
+            retryExpiry(ref, delivering, expiry.failure());
+        }
+        return true;
+    }
+
+    private void retryExpiry(MessageReference ref, boolean delivering, String failure) {
         if (!delivering) {
             queue.incDelivering(ref);
         }
@@ -149,7 +170,6 @@ final class MoveGuard {
                         () -> queue.getExecutor().execute(() -> putBack(new Kept(ref, false, failure))),
                         EXPIRY_RETRY_SECONDS,
                         TimeUnit.SECONDS);
-        return true;
     }
 
     private boolean keeps(Request request, Transaction tx, MessageReference ref, RoutingOutcome outcome) {
@@ -157,7 +177,7 @@ final class MoveGuard {
         request.moving = null;
         // Artemis holds the queue's monitor for the messages in memory, but not for those on unread pages.
         return outcome instanceof NotStored failure
-                && request.kept.add(new Kept(ref, !Thread.holdsLock(queue), failure));
+                && request.kept.add(new Kept(ref, !Thread.holdsLock(queue), failure.describe()));
     }
 
     private void putBack(Kept kept) {

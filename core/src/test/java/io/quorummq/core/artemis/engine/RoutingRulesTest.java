@@ -440,6 +440,59 @@ final class RoutingRulesTest {
         assertThat(RoutingClients.receive(broker.core, dead)).isEqualTo("body");
     }
 
+    @Test
+    void expiredMessageWhoseRoutingThrowsIsRetriedAndHoldsUpNoOther() throws Exception {
+        var bodies = engine.largeBodies();
+        broker.create(target);
+        broker.server()
+                .deployDivert(new DivertConfiguration()
+                        .setName(other)
+                        .setAddress(target)
+                        .setForwardingAddress(other)
+                        .setFilterString("cycles = true"));
+        broker.divert(other, target, true);
+        var queues = List.of(source + "-scanned", source + "-last-value", source + "-managed");
+        for (var name : queues) {
+            broker.create(name, queue -> queue.setLastValue(name.endsWith("last-value")));
+            broker.sendExpired(name, target);
+            broker.send(name, message -> {
+                message.putBooleanProperty("cycles", true).setExpiration(1);
+                message.getBodyBuffer().writeString(name.endsWith("scanned") ? LARGE : "");
+            });
+            RoutingClients.soon().until(() -> broker.control(name).listMessages("").length == 2);
+            if (name.endsWith("managed")) {
+                var control = broker.control(name);
+                control.expireMessage((Long) control.listMessages("cycles = true")[0].get("messageID"));
+            }
+            broker.scanForExpired(name);
+        }
+        broker.awaitCount(target, queues.size());
+        queues.forEach(RoutingRulesTest::assertEachHasOne);
+
+        broker.server().destroyDivert(SimpleString.of(other));
+        for (var name : queues) {
+            broker.awaitFirst(name);
+            broker.scanForExpired(name);
+            broker.awaitCount(name, 0);
+        }
+
+        broker.awaitCount(target, 2L * queues.size());
+        broker.control(target).removeAllMessages();
+        assertNoBodiesBut(bodies);
+    }
+
+    @Test
+    void undeliverableNotificationIsNoDeadLetter() throws Exception {
+        var notifications = broker.server().getConfiguration().getManagementNotificationAddress();
+        broker.divert(notifications.toString(), target, false);
+
+        broker.send(source);
+        broker.server().destroyDivert(SimpleString.of(notifications + "-to-" + target));
+        broker.send(dead);
+
+        assertEachHasOne(dead);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {JmsMessageSupport.RELEASED, JmsMessageSupport.MODIFIED_FAILED, JmsMessageSupport.REJECTED})
     void lastValueQueueKeepsAMessageThatAnAmqpConsumerReturns(int outcome) throws Exception {

@@ -104,17 +104,24 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
     @Nullable
     Binding lastResort(SimpleString address, Message message) throws Exception {
         var name = CompositeAddress.extractQueueName(address);
-        if (server.locateQueue(name) == null) {
-            for (var binding : QueueAddress.bindingsOf(server, address)) {
-                if (binding.getBindable() instanceof Queue queue
+        Binding other = null;
+        // A lookup by name would lock the post office, and an expiry holds the monitor of its queue.
+        for (var binding : QueueAddress.bindingsOf(server, address)) {
+            if (binding.getBindable() instanceof Queue queue) {
+                if (queue.getName().equals(name)) {
+                    return binding;
+                }
+                if (other == null
                         && queue.isDurable()
                         && queue.isEnabled()
                         && (binding.getFilter() == null || binding.getFilter().match(message))) {
-                    return binding;
+                    other = binding;
                 }
             }
         }
-        return create(QueueAddress.queue(name).setAddress(CompositeAddress.extractAddressName(address)));
+        return other != null
+                ? other
+                : create(QueueAddress.queue(name).setAddress(CompositeAddress.extractAddressName(address)));
     }
 
     /** Returns null if another shard has the address, or if the name belongs to something else. */
@@ -135,7 +142,7 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
                 : null;
     }
 
-    private AddressSettings settingsOf(SimpleString address) {
+    AddressSettings settingsOf(SimpleString address) {
         return server.getAddressSettingsRepository()
                 .getMatch(CompositeAddress.extractAddressName(address).toString());
     }

@@ -103,7 +103,9 @@ public final class DeadLetters {
         }
         acknowledge(from, ref, target, reason, delivering, tx);
         tx.commit();
-        if (delivering && (attempt.hasOwnQueue() || from.isLastValue())) {
+        var hasOwnQueue =
+                target.isConfigured() && targets.settingsOf(from.getAddress()).isAutoCreateDeadLetterResources();
+        if (delivering && (hasOwnQueue || from.isLastValue())) {
             reportMove(ref, target, attempt, tx);
         }
         return true;
@@ -165,7 +167,7 @@ public final class DeadLetters {
                 && store(queue, message, 0, target.get(), reason, tx).isStored();
     }
 
-    private record Attempt(Message letter, RoutingOutcome outcome, boolean hasOwnQueue) {
+    private record Attempt(Message letter, RoutingOutcome outcome) {
         boolean isStored() {
             return !(outcome instanceof NotStored);
         }
@@ -192,19 +194,19 @@ public final class DeadLetters {
             outcome = route(letter, type, own, tx);
         }
         if (outcome instanceof NotStored failure) {
-            warnOfKept(from, message.getMessageID(), failure);
+            warnOfKept(from, message.getMessageID(), failure.describe());
         }
-        return new Attempt(letter, outcome, own != null);
+        return new Attempt(letter, outcome);
     }
 
     /** Logs, at a limited rate, that a message could not leave its queue. */
-    public void warnOfKept(Queue queue, long messageId, NotStored failure) {
+    public void warnOfKept(Queue queue, long messageId, String cause) {
         if (warnings.allows()) {
             LOG.warn(
                     "Queue {}: message {} was not dead-lettered and stays in the queue, because {}",
                     queue.getName(),
                     messageId,
-                    failure.describe());
+                    cause);
         }
     }
 

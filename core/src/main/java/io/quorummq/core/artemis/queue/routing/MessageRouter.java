@@ -83,8 +83,14 @@ public final class MessageRouter implements SendStep {
             throws Exception {
         var routing = new Routing(origin, message, context, context.getTransaction());
         routing.only = only;
-        run(routing, () -> server.getPostOffice().route(message, context, false, false, only));
+        transfer(routing);
         return routing.outcome();
+    }
+
+    RoutingStatus transfer(Routing routing) throws Exception {
+        return run(
+                routing,
+                () -> server.getPostOffice().route(routing.message, routing.context, false, false, routing.only));
     }
 
     /**
@@ -128,6 +134,9 @@ public final class MessageRouter implements SendStep {
         if (original.origin == Origin.EXPIRY) {
             DeadLetterHistory.keepExpirySource(original.message, copy);
         }
+        // Artemis routes a notification under a lock with which the creation of a dead-letter queue could deadlock.
+        var isNotification = original.root.origin == Origin.OTHER
+                && original.root.address.equals(server.getConfiguration().getManagementNotificationAddress());
         try {
             if (original.depth >= DEPTH_MAX) {
                 UnstoredMessages.deleteBody(copy);
@@ -138,7 +147,13 @@ public final class MessageRouter implements SendStep {
                                         + " times in a row; look for a cycle of diverts"));
             }
             run(
-                    new Routing(origin, copy, context, context.getTransaction(), original, divert),
+                    new Routing(
+                            isNotification ? Origin.OTHER : origin,
+                            copy,
+                            context,
+                            context.getTransaction(),
+                            original,
+                            divert),
                     () -> server.getPostOffice().route(copy, context, false));
         } catch (Exception e) {
             // The original is stored after its copies, so it fails with them.
@@ -245,12 +260,6 @@ public final class MessageRouter implements SendStep {
         var isMove = context.getTransaction() != null
                 && context.getMirrorSource() == null
                 && message.getBrokerProperty(Message.HDR_ORIGINAL_QUEUE) != null;
-        // The expiry scan has no hook, but only an expiry keeps its move from the mirrors.
-        if (isMove
-                && context.getMirrorOption() == RoutingContext.MirrorOption.disabled
-                && message.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) != null) {
-            return Origin.EXPIRY;
-        }
         var isExpected = thread.expected == Origin.FEDERATION ? thread.current == null : isMove;
         return isExpected ? thread.expected : Origin.OTHER;
     }

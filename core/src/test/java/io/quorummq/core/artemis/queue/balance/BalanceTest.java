@@ -186,7 +186,7 @@ final class BalanceTest {
 
     @Test
     void transactionKeepsOneOperationForAllItsCounts() throws Exception {
-        var tx = new TransactionImpl(engine.engine().server().getStorageManager());
+        var tx = new TransactionImpl(engine.server().getStorageManager());
         var ledger = engine.gate().ledger();
         for (var i = 0; i < 100; i++) {
             ledger.entered(1, tx);

@@ -144,7 +144,7 @@ final class MoveGuard {
             return false;
         }
         if (reason != AckReason.EXPIRED) {
-            var outcome = MessageRouter.takeOutcomeOfMove(tx);
+            var outcome = QueuePostOffice.takeOutcomeOfMove(tx);
             var request = REQUEST.get();
             return outcome != null && request != null && keeps(request, tx, ref, outcome);
         }

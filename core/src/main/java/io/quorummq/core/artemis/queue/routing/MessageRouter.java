@@ -2,9 +2,7 @@
 package io.quorummq.core.artemis.queue.routing;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
-import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.SendStep;
-import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
@@ -20,16 +18,13 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
-import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.utils.CompositeAddress;
-import org.apache.qpid.proton.amqp.Binary;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +35,6 @@ public final class MessageRouter implements SendStep {
     /** Ends a cycle of diverts before the stack does. */
     private static final int DEPTH_MAX = 64;
 
-    private static final int LAST_MOVE = TransactionProperty.LAST_MOVE.index();
     private static final ThreadLocal<ThreadState> THREAD = ThreadLocal.withInitial(ThreadState::new);
 
     private final ActiveMQServer server;
@@ -83,14 +77,15 @@ public final class MessageRouter implements SendStep {
             throws Exception {
         var routing = new Routing(origin, message, context, context.getTransaction());
         routing.only = only;
-        transfer(routing);
+        transfer(routing, false, only);
         return routing.outcome();
     }
 
-    RoutingStatus transfer(Routing routing) throws Exception {
+    RoutingStatus transfer(Routing routing, boolean rejectsDuplicates, @Nullable Binding binding) throws Exception {
         return run(
                 routing,
-                () -> server.getPostOffice().route(routing.message, routing.context, false, false, routing.only));
+                () -> server.getPostOffice()
+                        .route(routing.message, routing.context, false, rejectsDuplicates, binding));
     }
 
     /**
@@ -200,13 +195,8 @@ public final class MessageRouter implements SendStep {
         THREAD.get().expected = origin;
     }
 
-    /** Returns the outcome of the copy if Artemis has just routed one to move a message in the transaction. */
-    public static @Nullable RoutingOutcome takeOutcomeOfMove(Transaction tx) {
-        if (!(tx.getProperty(LAST_MOVE) instanceof Routing move)) {
-            return null;
-        }
-        tx.putProperty(LAST_MOVE, null);
-        return move.outcome();
+    static Origin expected() {
+        return THREAD.get().expected;
     }
 
     /** Returns the routing of a message that has not been stored yet. It begins one if Artemis routes on its own. */
@@ -233,35 +223,12 @@ public final class MessageRouter implements SendStep {
                 : null;
     }
 
-    private Routing adopt(Message message, RoutingContext context) {
-        var origin = originOf(message, context);
-        var routing =
-                new Routing(origin, message, context, origin == Origin.FEDERATION ? null : context.getTransaction());
+    private static Routing adopt(Message message, RoutingContext context) {
+        var routing = expected() == Origin.FEDERATION && THREAD.get().current == null
+                ? new Routing(Origin.FEDERATION, message, context, null)
+                : new Routing(Origin.OTHER, message, context, context.getTransaction());
         message.setUserContext(Routing.class, routing);
-        if (routing.leavesQueue()) {
-            context.getTransaction().putProperty(LAST_MOVE, routing);
-        }
-        // Artemis writes the queue of a retried AMQP message where its routing does not look for it.
-        if (origin == Origin.RETRY
-                && message instanceof AMQPMessage
-                && message.removeProperty(Message.HDR_ROUTE_TO_IDS) instanceof Binary id
-                && id.getLength() == Long.BYTES) {
-            routing.only = QueueAddress.bindingsOf(server, routing.address).stream()
-                    .filter(binding -> binding instanceof LocalQueueBinding
-                            && binding.getID() == id.asByteBuffer().getLong())
-                    .findAny()
-                    .orElse(null);
-        }
         return routing;
-    }
-
-    private static Origin originOf(Message message, RoutingContext context) {
-        var thread = THREAD.get();
-        var isMove = context.getTransaction() != null
-                && context.getMirrorSource() == null
-                && message.getBrokerProperty(Message.HDR_ORIGINAL_QUEUE) != null;
-        var isExpected = thread.expected == Origin.FEDERATION ? thread.current == null : isMove;
-        return isExpected ? thread.expected : Origin.OTHER;
     }
 
     @Override

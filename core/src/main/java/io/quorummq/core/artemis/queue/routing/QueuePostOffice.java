@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.routing;
 
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import java.util.stream.Stream;
@@ -12,6 +13,7 @@ import org.apache.activemq.artemis.core.postoffice.Bindings;
 import org.apache.activemq.artemis.core.postoffice.DuplicateIDCache;
 import org.apache.activemq.artemis.core.postoffice.PostOffice;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -21,15 +23,18 @@ import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.qpid.proton.amqp.Binary;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The post office as queues see it. It passes expired messages to the router, and all other calls of a queue to the real
+ * The post office as queues see it. It passes expired and moved messages to the router, and all other calls of a queue to the real
  * post office. Artemis has no hook for an expiry, and abandons the message if its routing throws. A proxy would not do,
  * because a queue casts its post office when it finds a slow consumer.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized")
 public final class QueuePostOffice extends PostOfficeImpl {
+    private static final int LAST_MOVE = TransactionProperty.LAST_MOVE.index();
     private static final int LAST_EXPIRY = TransactionProperty.LAST_EXPIRY.index();
 
     /**
@@ -53,6 +58,15 @@ public final class QueuePostOffice extends PostOfficeImpl {
         return expiry;
     }
 
+    /** Works like {@link #takeExpiry} for a message that Artemis' management API moves or retries. */
+    public static @Nullable RoutingOutcome takeOutcomeOfMove(Transaction tx) {
+        if (!(tx.getProperty(LAST_MOVE) instanceof RoutingOutcome outcome)) {
+            return null;
+        }
+        tx.putProperty(LAST_MOVE, null);
+        return outcome;
+    }
+
     @Override
     public RoutingStatus route(
             Message copy, RoutingContext context, boolean direct, boolean rejectDuplicates, @Nullable Binding only)
@@ -60,7 +74,42 @@ public final class QueuePostOffice extends PostOfficeImpl {
         // Only an expiry keeps its move from the mirrors.
         return context.getMirrorOption() == RoutingContext.MirrorOption.disabled
                 ? routeExpired(copy, context)
-                : real().route(copy, context, direct, rejectDuplicates, only);
+                : routeMoved(copy, context, rejectDuplicates, only);
+    }
+
+    private RoutingStatus routeMoved(
+            Message copy, RoutingContext context, boolean rejectsDuplicates, @Nullable Binding binding)
+            throws Exception {
+        var tx = context.getTransaction();
+        var routing = new Routing(MessageRouter.expected(), copy, context, tx);
+        routing.only = routing.origin == Origin.RETRY ? queueOfRetry(copy) : binding;
+        // Artemis would also record the id of a failed move, and delete the message as a duplicate in the next one.
+        var id = copy.getDuplicateIDBytes();
+        var address = routing.address;
+        var isNewId = id != null && !getDuplicateIDCache(address).contains(id);
+        context.setDuplicateDetection(!isNewId);
+        var status = MessageRouter.of(getServer()).transfer(routing, rejectsDuplicates, binding);
+        if (status != RoutingStatus.DUPLICATED_ID) {
+            tx.putProperty(LAST_MOVE, routing.outcome());
+        }
+        if (isNewId && routing.stored > 0) {
+            getDuplicateIDCache(address).addToCache(id, tx);
+        }
+        return status;
+    }
+
+    /** Artemis writes the queue of a retried AMQP message where its routing does not look for it. */
+    private @Nullable Binding queueOfRetry(Message copy) {
+        if (!(copy instanceof AMQPMessage
+                && copy.removeProperty(Message.HDR_ROUTE_TO_IDS) instanceof Binary id
+                && id.getLength() == Long.BYTES)) {
+            return null;
+        }
+        return QueueAddress.bindingsOf(getServer(), copy.getAddressSimpleString()).stream()
+                .filter(binding -> binding instanceof LocalQueueBinding
+                        && binding.getID() == id.asByteBuffer().getLong())
+                .findAny()
+                .orElse(null);
     }
 
     /** Each message gets its own transaction, or one failure would hold up all others in every scan. */
@@ -72,7 +121,7 @@ public final class QueuePostOffice extends PostOfficeImpl {
         var status = RoutingStatus.NO_BINDINGS;
         String failure = null;
         try {
-            status = MessageRouter.of(getServer()).transfer(routing);
+            status = MessageRouter.of(getServer()).transfer(routing, false, null);
             if (routing.outcome() instanceof NotStored outcome) {
                 failure = outcome.describe();
             } else if (own.getState() != Transaction.State.ACTIVE) {

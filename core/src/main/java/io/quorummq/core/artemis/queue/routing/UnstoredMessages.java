@@ -15,7 +15,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,32 +92,8 @@ public final class UnstoredMessages {
             } else if (root.origin == Origin.EXPIRY) {
                 deadLetter(root, root.message, new Undeliverable(outcome.address(), outcome.cause(), true, false));
             }
-            if (root.leavesQueue() && root.stored == 0) {
-                forgetDuplicateId(root);
-            }
         } finally {
             deleteSpares(root);
-        }
-    }
-
-    /** Artemis commits the duplicate id of a failed move, and would delete the message as a duplicate in the next one. */
-    private void forgetDuplicateId(Routing root) {
-        var id = root.context.isDuplicateDetection() ? root.message.getDuplicateIDBytes() : null;
-        if (id == null || root.tx == null) {
-            return;
-        }
-        var ids = server.getPostOffice().getDuplicateIDCache(root.address);
-        if (!ids.contains(id)) {
-            root.tx.afterStore(new TransactionOperationAbstract() {
-                @Override
-                public void afterCommit(Transaction committed) {
-                    try {
-                        ids.deleteFromCache(id);
-                    } catch (Exception e) {
-                        LOG.warn("Failed to delete the duplicate id of a failed move to {}", root.address, e);
-                    }
-                }
-            });
         }
     }
 

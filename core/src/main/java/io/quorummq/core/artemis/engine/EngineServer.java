@@ -305,8 +305,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         if (ignoreIfExists
                 && queue.getFilterString() != null
                 && queue.getFilterString().startsWith(Message.HDR_ORIGINAL_ADDRESS)
-                && (isRemote(queue.getAddress())
-                        || (queue.isFqqn() && deadLetters().targets().createInsteadOf(queue)))) {
+                && (isRemote(queue.getAddress()) || deadLetters.targets().createInsteadOf(queue))) {
             return null;
         }
         if (queue.getRoutingType() == null && queue.isTemporary() && TEMPORARY_TOPIC.equals(queue.getFilterString())) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses where dead letters go, and creates the queues for them. */
 public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
-    private static final Pattern QUALIFIED_ORIGIN =
-            Pattern.compile(Message.HDR_ORIGINAL_ADDRESS + " = '((?=.*::)[^']*+)'");
+    private static final Pattern FILTER_OF_ARTEMIS =
+            Pattern.compile(Message.HDR_ORIGINAL_ADDRESS + " = '(.*)'", Pattern.DOTALL);
 
     /**
      * The destination of a queue's dead letters.
@@ -109,14 +109,19 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
     }
 
     /**
-     * Creates the automatic queue for a message that was sent to {@code address::queue}. Artemis takes the name that it
-     * derives from that for a qualified one too, so it creates nothing and drops the expired message.
+     * Creates an automatic expiry queue where Artemis cannot. For a message that was sent to {@code address::queue}, it takes
+     * the name that it derives for a qualified one too. It also puts the address into the filter without escaping quotes.
      *
      * @return false if Artemis asks for any other queue
      */
     public boolean createInsteadOf(QueueConfiguration asked) throws Exception {
-        var origin = QUALIFIED_ORIGIN.matcher(String.valueOf(asked.getFilterString()));
-        return origin.matches() && createQueueFor(SimpleString.of(origin.group(1)), asked.getAddress()) != null;
+        var filter = FILTER_OF_ARTEMIS.matcher(String.valueOf(asked.getFilterString()));
+        var origin = filter.matches() ? filter.group(1) : "";
+        // The filters of this class are escaped, so the names of their queues do not contain them.
+        var isFaulty = (origin.contains("'") || CompositeAddress.isFullyQualified(origin))
+                && asked.getName().toString().contains(CompositeAddress.extractQueueName(origin))
+                && asked.isFqqn() == CompositeAddress.isFullyQualified(origin);
+        return isFaulty && createQueueFor(SimpleString.of(origin), asked.getAddress()) != null;
     }
 
     /**

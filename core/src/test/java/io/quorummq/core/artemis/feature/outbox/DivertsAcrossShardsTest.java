@@ -85,24 +85,27 @@ final class DivertsAcrossShardsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"expired", "far-expired"})
-    void messageSentToAQualifiedNameReachesItsAutomaticExpiryQueue(String target) throws Exception {
+    @CsvSource({"expired, near::near, near", "far-expired, near::near, near", "expired, o'hare, o'hare"})
+    void messageSentToAnUnusualNameReachesItsAutomaticExpiryQueue(String target, String name, String source)
+            throws Exception {
         var settings = """
-                <address-setting match="near">
+                <address-setting match="%s">
                   <expiry-address>%s</expiry-address><auto-create-expiry-resources>true</auto-create-expiry-resources>
                 </address-setting>
-                """.formatted(target);
+                """.formatted(source, target);
         configure(settings, "");
 
         try (var connection = shards.source.core()) {
             var session = connection.createSession();
-            session.createProducer(session.createQueue("near::near")).send(session.createMessage());
+            session.createProducer(session.createQueue(name)).send(session.createMessage());
         }
-        await().atMost(PATIENCE).until(() -> shards.source.gate("near").expireReferences((Filter) null) == 1);
+        await().atMost(PATIENCE).until(() -> shards.source.gate(source).expireReferences((Filter) null) == 1);
 
         var server = (target.equals("expired") ? shards.source : shards.owner).server();
         await().atMost(PATIENCE)
-                .until(() -> server.locateQueue("EXP.near"), queue -> queue != null && queue.getMessageCount() == 1);
+                .until(
+                        () -> server.locateQueue("EXP." + source),
+                        queue -> queue != null && queue.getMessageCount() == 1);
     }
 
     @Test

@@ -119,6 +119,7 @@ final class ForwardingFailureTest {
                 <addresses>""".formatted(FailingTransformer.class.getName());
         try (var shards = new ForwardingShards(directory, TestEngine::inMemory)) {
             shards.owner.restart(xml -> xml.replace("<addresses>", divert));
+            shards.owner.create("far-copies", QueueAttributes.DEFAULT);
             shards.restart(shards.source);
 
             shards.send("far", List.of("before", "poison", "after"));

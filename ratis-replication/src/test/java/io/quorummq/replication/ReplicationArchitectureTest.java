@@ -2,6 +2,7 @@
 package io.quorummq.replication;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -10,6 +11,9 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.quorummq.core.ErrorKind;
+import io.quorummq.core.ErrorTexts;
+import io.quorummq.core.FeatureLevel;
 import org.junit.jupiter.api.Test;
 
 final class ReplicationArchitectureTest {
@@ -68,6 +72,7 @@ final class ReplicationArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** A rejection carries its kind, from the feature level that allows it. */
     @Test
     void peerPackageDoesNotDependOnServicesItCarries() {
         noClasses()
@@ -79,6 +84,7 @@ final class ReplicationArchitectureTest {
                                 "io.quorummq.replication.state..",
                                 "io.quorummq.replication.snapshot..",
                                 "io.quorummq.replication.artemis..")
+                        .and(not(belongToAnyOf(ErrorKind.class, ErrorTexts.class, FeatureLevel.class)))
                         .or(resideInAnyPackage(GROUP)))
                 .check(CLASSES);
     }

@@ -35,6 +35,7 @@ final class ErrorTextMatchingTest {
     private static final Map<String, Integer> ALLOWED = Map.ofEntries(
             // Texts of the operating system or a library.
             Map.entry("DiskSpaceMonitor", 1),
+            Map.entry("LimitedXmlParser", 1),
             Map.entry("LoginConfig", 1),
             Map.entry("NodeDisk", 1),
             Map.entry("SettledAckBatcher", 1),

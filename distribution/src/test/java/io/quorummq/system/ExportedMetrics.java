@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** The metrics and labels that a node exports, against which PromQL queries are validated. */
 final class ExportedMetrics {
     private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
-    private static final Set<String> OPERATORS = Set.of("and", "or", "unless");
+    private static final Set<String> OPERATORS = Set.of("and", "or", "unless", "offset");
     private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)(\\{.*}|) ");
     private static final Pattern MATCHER = Pattern.compile("(\\w+)(=~|!~|!=|=)\"([^\"]*)\"");
     private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on|without|ignoring) *\\(([^)]*)\\)");

@@ -42,6 +42,7 @@ final class RemoteModeTest {
             "temporaryTopicIsRemovedWithSubscriptionThatOutlivesItsOwner",
             "connectionCloseListenersAreCalled",
             "ownerlessSessionPassesToFirstUserWithConsumePermission",
+            "unreadableRecordsDisableOnlyTheirOwnSessions",
             "rejectedMessageIsReportedAndNotAcknowledged");
 
     @Test

@@ -112,10 +112,11 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
      * Holds this thread's response to a retry until the original message is durable, so that both have the same
      * outcome.
      *
+     * @return false if no message with this id is being stored
      * @throws ActiveMQException if the original is in a prepared transaction, whose outcome may remain unknown
      *     indefinitely
      */
-    public void awaitFirst(SimpleString address, byte[] id) throws ActiveMQException {
+    public boolean awaitFirst(SimpleString address, byte[] id) throws ActiveMQException {
         var first = pending.find(address, id);
         if (first.isPresent()) {
             if (first.get().isPrepared()) {
@@ -123,6 +124,7 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
             }
             answers.holdUntil(first.get().durable());
         }
+        return first.isPresent();
     }
 
     /**

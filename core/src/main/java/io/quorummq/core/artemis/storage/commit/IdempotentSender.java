@@ -67,13 +67,17 @@ public final class IdempotentSender {
         // These are the bytes that the same id has in a JMS string property.
         var id = SimpleString.of(key.id).getData();
         try (var operation = new StorageOperation(server)) {
-            if (!window.contains(id)) {
+            while (!window.contains(id)) {
                 send.check();
                 var tx = new TransactionImpl(server.getStorageManager());
                 if (window.atomicVerify(id, tx)) {
                     return send.store(ids, tx);
                 }
-                tx.rollback(); // A JMS producer stored the same id first.
+                tx.rollback();
+                // A JMS producer claimed the same id first. If its send has already ended, it may have been rejected.
+                if (repeated.awaitFirst(key.address, id)) {
+                    return operation.whenDurable(ids);
+                }
             }
             repeated.awaitFirst(key.address, id);
             return operation.whenDurable(ids);

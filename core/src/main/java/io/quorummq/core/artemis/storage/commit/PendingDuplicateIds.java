@@ -39,8 +39,7 @@ final class PendingDuplicateIds {
      */
     Claim claim(SimpleString address, byte[] id, Transaction tx) throws ActiveMQException {
         var mine = new Claim(new Key(address, ByteBuffer.wrap(id)), tx);
-        var holder = claims.compute(
-                mine.key, (key, known) -> known == null || known.tx.getState() == State.ROLLEDBACK ? mine : known);
+        var holder = claims.compute(mine.key, (key, known) -> known == null || known.isRolledBack() ? mine : known);
         if (holder == mine) {
             return mine;
         }
@@ -108,6 +107,11 @@ final class PendingDuplicateIds {
         /** Returns whether the transaction is prepared, so that its outcome depends on a transaction manager. */
         boolean isPrepared() {
             return tx.getState() == State.PREPARED;
+        }
+
+        /** Returns whether the id is free again. The claim is removed only once the rollback is durable. */
+        boolean isRolledBack() {
+            return tx.getState() == State.ROLLEDBACK;
         }
 
         /** Releases the claim because the id belongs to an earlier message. */

@@ -83,7 +83,7 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
         if (tx == null) {
             return window().atomicVerify(id, null);
         }
-        if (pending.find(address, id).isPresent()) {
+        if (pending.find(address, id).filter(held -> !held.isRolledBack()).isPresent()) {
             return false;
         }
         var claim = pending.claim(address, id, tx);

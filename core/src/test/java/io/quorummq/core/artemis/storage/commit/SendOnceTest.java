@@ -28,6 +28,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +74,40 @@ class SendOnceTest {
             assertThat(received).extracting(Delivery::body).containsExactly("in front", "x", "y");
             assertThat(engine.counts("orders").active()).isZero();
             assertThat(received).extracting(Delivery::id).endsWith(first.get(0), other.get(0));
+        }
+    }
+
+    @Test
+    void retryIsStoredBeforeRollbackOfRejectedSendHasFinished() throws Exception {
+        try (var engine = TestEngine.inMemory(home)) {
+            engine.create();
+            var retry = new CompletableFuture<CompletableFuture<List<MessageId>>>();
+            var rejected = new TransactionImpl(engine.server().getStorageManager());
+            var retrying = new TransactionOperationAbstract() {
+                @Override
+                public void afterRollback(Transaction tx) {
+                    if (!retry.isDone()) {
+                        var messages = List.of(new NewMessage("x", NO_DELAY));
+                        retry.complete(engine.broker()
+                                .sendOnce(engine.find("orders"), messages, new DeduplicationId("id"))
+                                .toCompletableFuture());
+                    }
+                }
+            };
+            // Either list of callbacks can be the first to run.
+            rejected.afterStore(retrying);
+            rejected.addOperation(retrying);
+            engine.server()
+                    .getPostOffice()
+                    .getDuplicateIDCache(SimpleString.of("orders"))
+                    .atomicVerify(SimpleString.of("id").getData(), rejected);
+
+            rejected.rollback();
+
+            assertThat(retry.get().get()).hasSize(1);
+            assertThat(engine.receive(16, Duration.ofSeconds(10)))
+                    .extracting(Delivery::body)
+                    .containsExactly("x");
         }
     }
 

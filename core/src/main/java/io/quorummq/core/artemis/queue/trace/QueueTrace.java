@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.trace;
 
+import io.quorummq.core.artemis.extension.NextAcknowledgement;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TraceStage;
@@ -26,7 +27,7 @@ public final class QueueTrace {
      * The actual reason for this thread's next acknowledgement. Artemis treats every removal from a queue as an
      * acknowledgement, so a caller that knows the reason announces it just before.
      */
-    private static final ThreadLocal<@Nullable RemovalReason> ANNOUNCED = new ThreadLocal<>();
+    private static final NextAcknowledgement<RemovalReason> ANNOUNCED = new NextAcknowledgement<>();
 
     private final Queue queue;
     private final BooleanSupplier hasAttribute;
@@ -38,8 +39,7 @@ public final class QueueTrace {
      *
      * @param stage the stage to record, or null if the message only moves to a bucket
      */
-    private record RemovalReason(
-            long queue, long message, @Nullable TraceStage stage, String detail) {}
+    private record RemovalReason(@Nullable TraceStage stage, String detail) {}
 
     QueueTrace(Queue queue, BooleanSupplier hasAttribute, TraceEngine engine) {
         this.queue = queue;
@@ -88,7 +88,7 @@ public final class QueueTrace {
     /** Announces the stage to record when this thread next acknowledges the message. */
     public void announceRemoval(MessageReference ref, @Nullable TraceStage stage, String detail) {
         if (isOn()) {
-            ANNOUNCED.set(new RemovalReason(queue.getID(), ref.getMessageID(), stage, detail));
+            ANNOUNCED.set(ref, new RemovalReason(stage, detail));
         }
     }
 
@@ -113,9 +113,8 @@ public final class QueueTrace {
     }
 
     private RemovalReason removalReason(MessageReference ref, AckReason reason) {
-        var announced = ANNOUNCED.get();
-        ANNOUNCED.set(null);
-        if (announced != null && announced.queue() == queue.getID() && announced.message() == ref.getMessageID()) {
+        var announced = ANNOUNCED.take(ref);
+        if (announced != null) {
             return announced;
         }
         var detail = switch (reason) {
@@ -123,11 +122,7 @@ public final class QueueTrace {
             case KILLED -> "cleared";
             case REPLACED -> "replaced by a newer one";
         };
-        return new RemovalReason(
-                queue.getID(),
-                ref.getMessageID(),
-                reason == AckReason.EXPIRED ? TraceStage.EXPIRED : TraceStage.DELETED,
-                detail);
+        return new RemovalReason(reason == AckReason.EXPIRED ? TraceStage.EXPIRED : TraceStage.DELETED, detail);
     }
 
     /** Records a rewind, which replays all messages produced since the given time. */

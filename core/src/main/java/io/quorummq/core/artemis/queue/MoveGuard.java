@@ -146,7 +146,8 @@ final class MoveGuard {
         if (reason != AckReason.EXPIRED) {
             var outcome = QueuePostOffice.takeOutcomeOfMove(tx);
             var request = REQUEST.get();
-            return outcome != null && request != null && keeps(request, tx, ref, outcome);
+            // A duplicate has no outcome, but the transaction takes it like any other message.
+            return request != null && (outcome != null || ref == request.moving) && keeps(request, tx, ref, outcome);
         }
         var expiry = QueuePostOffice.takeExpiry(tx);
         if (expiry == null) {
@@ -172,7 +173,7 @@ final class MoveGuard {
                         TimeUnit.SECONDS);
     }
 
-    private boolean keeps(Request request, Transaction tx, MessageReference ref, RoutingOutcome outcome) {
+    private boolean keeps(Request request, Transaction tx, MessageReference ref, @Nullable RoutingOutcome outcome) {
         request.tx = tx;
         request.moving = null;
         // Artemis holds the queue's monitor for the messages in memory, but not for those on unread pages.

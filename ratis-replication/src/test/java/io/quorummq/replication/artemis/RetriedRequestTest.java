@@ -27,7 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.apache.activemq.artemis.jms.client.ActiveMQMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +71,7 @@ final class RetriedRequestTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"core, plain", "core, paged", "amqp, plain", "amqp, paged"})
+    @CsvSource({"core, plain", "core, paged", "amqp, plain", "amqp, paged", "core, plain::plain", "amqp, plain::plain"})
     void retriedSendCompletesOnlyWhenFirstIsDurable(String protocol, String queue) throws Exception {
         try (var first = connect(protocol);
                 var second = connect(protocol)) {
@@ -87,6 +89,31 @@ final class RetriedRequestTest {
             repeated.get(10, TimeUnit.SECONDS);
             assertThat(drain(queue)).containsExactly("before", "before too", "once");
         }
+    }
+
+    @Test
+    void retryOfABridgeCompletesOnlyWhenFirstIsDurable() throws Exception {
+        try (var first = fixture.core();
+                var second = fixture.core()) {
+            send(first, PLAIN, "before", "0");
+            log.hold();
+            var unanswered = async(() -> sendLikeABridge(first));
+            log.awaitHolding();
+
+            var repeated = async(() -> sendLikeABridge(second));
+
+            assertStillPending(repeated);
+            log.release();
+            CompletableFuture.allOf(unanswered, repeated).get(30, TimeUnit.SECONDS);
+            assertThat(drain(PLAIN)).containsExactly("before", "once");
+        }
+    }
+
+    private static void sendLikeABridge(Connection connection) throws JMSException {
+        var session = connection.createSession();
+        var message = session.createTextMessage("once");
+        ((ActiveMQMessage) message).getCoreMessage().putBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID, new byte[24]);
+        session.createProducer(session.createQueue(PLAIN)).send(message);
     }
 
     @ParameterizedTest
@@ -142,12 +169,12 @@ final class RetriedRequestTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"core", "amqp"})
-    void firstCommitOfTwoTransactionsWithSameIdWins(String protocol) throws Exception {
+    @CsvSource({"core, plain", "amqp, plain", "core, plain::plain"})
+    void firstCommitOfTwoTransactionsWithSameIdWins(String protocol, String queue) throws Exception {
         try (var connection = connect(protocol);
                 var first = connection.createSession(Session.SESSION_TRANSACTED);
                 var second = connection.createSession(Session.SESSION_TRANSACTED)) {
-            send(first, PLAIN, "once", "1");
+            send(first, queue, "once", "1");
             send(second, PLAIN, "once", "1");
 
             second.commit();

@@ -127,7 +127,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 duplicateIds, // Holds the response to a retry until the first message is durable.
                 trace, // Forgets the client.
                 context.part(ManagementEngine.class).sendStep()); // Audits a management request.
-        define(Phase.ON_SEND_FAILURE, producerRules, duplicateIds, trace);
+        define(Phase.ON_SEND_FAILURE, producerRules, router, duplicateIds, trace);
     }
 
     private void define(Phase phase, SendStep... inOrder) {
@@ -159,7 +159,12 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
     @Override
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates)
             throws ActiveMQException {
-        run(Phase.BEFORE_STORE, step -> step.beforeStore(message, context));
+        try {
+            run(Phase.BEFORE_STORE, step -> step.beforeStore(message, context));
+        } catch (ActiveMQException | RuntimeException e) {
+            router.onRejection(message, context, e);
+            throw e;
+        }
     }
 
     @Override
@@ -173,6 +178,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
     public void onMessageRouteException(
             Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, Exception failure)
             throws ActiveMQException {
+        router.onRejection(message, context, failure);
         run(Phase.ON_STORE_FAILURE, step -> step.onStoreFailure(message));
     }
 

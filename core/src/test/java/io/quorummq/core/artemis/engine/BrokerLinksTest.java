@@ -12,13 +12,23 @@ import io.quorummq.core.queue.QueueAttributes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.config.DivertConfiguration;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that the links to other brokers configured in {@code broker.xml} stop on the old leader and resume on the new
  * one.
  */
+@Tag("slow")
 class BrokerLinksTest {
     private static final String LINKS = """
             <connectors><connector name="far">tcp://127.0.0.1:%1$d</connector></connectors>
@@ -119,6 +129,50 @@ class BrokerLinksTest {
             assertThat(near.take("fetched", 1)).containsExactly("fetched");
             assertThat(federated.receive(30_000).getBody(String.class)).isEqualTo("federated");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"outbox, inbox", "shared, shared"})
+    void rejectedMessageIsNoDuplicateWhenItsLinkRepeatsIt(
+            String from, String to, @TempDir Path nearHome, @TempDir Path farHome) throws Exception {
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var near = linkedTo(far, nearHome);
+                var sending = (from.equals("outbox") ? near : far).core();
+                var receiving = (from.equals("outbox") ? far : near).core()) {
+            var target = from.equals("outbox") ? far : near;
+            var hasRejected = rejectFirstCopy(target, to);
+            var session = sending.createSession();
+            var message = session.createTextMessage("repeated");
+            message.setStringProperty("_AMQ_DUPL_ID", "id");
+            var consumer = receiving.createSession().createConsumer(session.createQueue(to));
+
+            session.createProducer(session.createQueue(from)).send(message);
+
+            assertThat(consumer.receive(30_000)).isNotNull();
+            assertThat(hasRejected).isTrue();
+            assertThat(target.take("orders", 1)).containsExactly("repeated");
+        }
+    }
+
+    /** Diverts copies to the queue orders, which is full for the first. Returns whether that one has arrived. */
+    private static AtomicBoolean rejectFirstCopy(TestEngine engine, String address) throws Exception {
+        var hasRejected = new AtomicBoolean();
+        engine.create();
+        engine.server()
+                .deployDivert(new DivertConfiguration()
+                        .setName("copy")
+                        .setAddress(address)
+                        .setForwardingAddress("orders"));
+        engine.server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
+            @Override
+            public void beforeMessageRoute(Message copy, RoutingContext context, boolean direct, boolean unique)
+                    throws ActiveMQAddressFullException {
+                if (copy.getAddress().equals("orders") && !hasRejected.getAndSet(true)) {
+                    throw new ActiveMQAddressFullException("orders is full");
+                }
+            }
+        });
+        return hasRejected;
     }
 
     @Test

@@ -22,6 +22,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
@@ -104,6 +105,7 @@ public final class MessageRouter implements SendStep {
         var isManagement = address.equals(server.getConfiguration().getManagementAddress());
         var routing = new Routing(isManagement ? Origin.OTHER : Origin.CLIENT, message, context, tx);
         routing.address = address;
+        context.setTransaction(tx); // It still has that of the previous send.
         return run(routing, session);
     }
 
@@ -184,6 +186,7 @@ public final class MessageRouter implements SendStep {
             return status;
         } catch (Exception e) {
             unstored.deleteSpares(routing.root);
+            routing.releaseDuplicateId(e);
             throw e;
         } finally {
             thread.current = outer;
@@ -298,7 +301,7 @@ public final class MessageRouter implements SendStep {
         }
     }
 
-    /** Ends the transaction as Artemis does for a full address. Its duplicate id would otherwise confirm a retry. */
+    /** Fails the caller's transaction, as Artemis does for a full address. */
     private static ActiveMQException abort(Routing root, Exception cause) {
         var error = cause instanceof ActiveMQException known
                 ? known
@@ -306,16 +309,23 @@ public final class MessageRouter implements SendStep {
                         "failed to route a message to " + root.address + ": " + cause,
                         cause,
                         ActiveMQExceptionType.INTERNAL_ERROR);
-        try {
-            if (root.tx != null) {
-                root.tx.markAsRollbackOnly(error);
-            } else if (root.context.getTransaction() != null) {
-                root.context.getTransaction().rollback();
-            }
-        } catch (Exception e) {
-            error.addSuppressed(e);
+        if (root.tx != null) {
+            root.tx.markAsRollbackOnly(error);
         }
         return error;
+    }
+
+    /** Ends the routing of a message that a step or the store has rejected, even if Artemis routes it on its own. */
+    public void onRejection(Message message, RoutingContext context, Exception failure) {
+        routingOf(message, context).releaseDuplicateId(failure);
+    }
+
+    @Override
+    public void onSendFailure(ServerSession session, @Nullable Transaction tx, Message message, Exception failure) {
+        var current = THREAD.get().current;
+        if (current != null) {
+            current.releaseDuplicateId(failure);
+        }
     }
 
     @Override

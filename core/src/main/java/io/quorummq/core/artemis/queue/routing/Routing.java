@@ -118,6 +118,21 @@ public final class Routing {
         root.stored++;
     }
 
+    /**
+     * Rolls back the transaction that Artemis has begun for the duplicate id of a failed message. Artemis does so only if the
+     * message's own address is full, and would otherwise take a retry for a duplicate.
+     */
+    void releaseDuplicateId(Exception failure) {
+        var begun = root.tx == null ? root.context.getTransaction() : null;
+        if (begun != null && begun.getState() != Transaction.State.COMMITTED) {
+            try {
+                begun.rollback();
+            } catch (Exception e) {
+                failure.addSuppressed(e);
+            }
+        }
+    }
+
     boolean leavesQueue() {
         return root.origin.source() == Origin.Source.QUEUE;
     }

@@ -24,6 +24,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.utils.ByteUtil;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueuePlugin {
     private static final Object HAS_ID = new Object();
+    private static final Object BRIDGE_ID = new Object();
 
     private final ActiveMQServer server;
     private final DeferredResponses answers;
@@ -71,11 +73,7 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
      * loaded, and for each name that has stored ids.
      */
     public void load(PostOffice postOffice, SimpleString address) {
-        if (address.startsWith(PostOfficeImpl.BRIDGE_CACHE_STR) && postOffice.getAddressInfo(address) == null) {
-            all(postOffice).computeIfAbsent(address, this::window);
-        } else {
-            tracked(postOffice, address);
-        }
+        tracked(postOffice, address);
     }
 
     private TrackingDuplicateIdCache tracked(PostOffice postOffice, SimpleString address) {
@@ -137,13 +135,16 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
     }
 
     @Override
-    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString named) {
+        var address = CompositeAddress.extractAddressName(named);
         if (!(all(server.getPostOffice()).get(address) instanceof TrackingDuplicateIdCache)
                 && message.getDuplicateIDBytes() != null) {
             ids(address);
         }
-        if (message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null) {
-            load(server.getPostOffice(), PostOfficeImpl.BRIDGE_CACHE_STR.concat(address));
+        var bridgeId = message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID);
+        if (bridgeId != null) {
+            ids(PostOfficeImpl.BRIDGE_CACHE_STR.concat(address));
+            message.setUserContext(BRIDGE_ID, bridgeId); // Artemis removes the property.
         }
     }
 
@@ -171,7 +172,11 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
         if (!isRepeated && (tx == null || message.getUserContext(HAS_ID) == null)) {
             return;
         }
-        var address = message.getAddressSimpleString();
+        var address = CompositeAddress.extractAddressName(message.getAddressSimpleString());
+        if (isRepeated && message.getUserContext(BRIDGE_ID) instanceof byte[] bridgeId) {
+            awaitFirstOfBridge(PostOfficeImpl.BRIDGE_CACHE_STR.concat(address), bridgeId);
+            return;
+        }
         var id = message.getDuplicateIDBytes();
         if (id == null) {
             return;
@@ -183,6 +188,14 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
         } else if (pending.find(address, id).isPresent()) {
             // Do not report "duplicate", which would tell the client that the message is stored.
             tx.markAsRollbackOnly(PendingDuplicateIds.outcomeUnknown(address, id));
+        }
+    }
+
+    /** A bridge's message also counts as repeated while the original is being routed, which may have failed since. */
+    private void awaitFirstOfBridge(SimpleString cache, byte[] id) throws ActiveMQException {
+        var isKnown = ids(cache).contains(id);
+        if (!awaitFirst(cache, id) && !isKnown) {
+            throw PendingDuplicateIds.outcomeUnknown(cache, id);
         }
     }
 
@@ -201,12 +214,7 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
     @Override
     public void onSendFailure(ServerSession session, @Nullable Transaction tx, Message message, Exception failure)
             throws ActiveMQException {
-        try {
-            TrackingDuplicateIdCache.rollBackRouted();
-        } catch (Exception e) {
-            failure.addSuppressed(e);
-        }
-        var address = message.getAddressSimpleString();
+        var address = CompositeAddress.extractAddressName(message.getAddressSimpleString());
         if (address != null && server.getAddressInfo(address) == null) {
             // Otherwise the cache of every address that rejected a send would stay in memory.
             all(server.getPostOffice())

@@ -119,13 +119,6 @@ final class PendingDuplicateIds {
             claims.remove(key, this);
         }
 
-        /** Rolls back the transaction if an exception left it open. */
-        void rollBackIfOpen() throws Exception {
-            if (tx.getState() == State.ACTIVE || tx.getState() == State.ROLLBACK_ONLY) {
-                tx.rollback();
-            }
-        }
-
         @Override
         public void afterCommit(Transaction committed) {
             if (untold.decrementAndGet() == 0) {

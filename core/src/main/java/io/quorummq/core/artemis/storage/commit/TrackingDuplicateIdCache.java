@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.storage.commit;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.DuplicateIDCache;
@@ -11,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Wraps the duplicate ID cache of one address and also tracks the ids that are not durable yet. */
 final class TrackingDuplicateIdCache implements DuplicateIDCache {
-    /** The claim made by the send that this thread is routing, or by its previous send. */
-    private static final ThreadLocal<PendingDuplicateIds.@Nullable Claim> ROUTED = new ThreadLocal<>();
-
     private final SimpleString address;
     private final PendingDuplicateIds pending;
     private final Supplier<DuplicateIDCache> maker;
@@ -36,18 +34,6 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
         this.maker = maker;
     }
 
-    /**
-     * Rolls back this thread's failed send. Artemis removes the duplicate id only if the address is full, and not after
-     * any other failure.
-     */
-    static void rollBackRouted() throws Exception {
-        var claim = ROUTED.get();
-        if (claim != null) {
-            ROUTED.remove();
-            claim.rollBackIfOpen();
-        }
-    }
-
     private DuplicateIDCache window() {
         var known = made;
         return known == null ? createWindow() : known;
@@ -67,10 +53,15 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
      * rejects the retry.
      */
     @Override
-    public boolean contains(byte[] id) {
+    public synchronized boolean contains(byte[] id) {
         return pending.find(address, id)
                 .map(PendingDuplicateIds.Claim::isCommitted)
                 .orElseGet(() -> window().contains(id));
+    }
+
+    /** The lock keeps {@link #contains} from missing the claim and then finding its uncommitted id in the window. */
+    private synchronized PendingDuplicateIds.Claim claim(byte[] id, Transaction tx) throws ActiveMQException {
+        return pending.claim(address, id, tx);
     }
 
     /** Returns whether a message with this id has been stored durably, even if it has since been consumed. */
@@ -86,7 +77,7 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
         if (pending.find(address, id).filter(held -> !held.isRolledBack()).isPresent()) {
             return false;
         }
-        var claim = pending.claim(address, id, tx);
+        var claim = claim(id, tx);
         if (!window().atomicVerify(id, tx)) {
             claim.withdraw();
             return false;
@@ -112,8 +103,12 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
     @Override
     public void addToCache(byte[] id, @Nullable Transaction tx, boolean atOnce) throws Exception {
         if (tx != null && atOnce) {
-            var claim = pending.claim(address, id, tx);
-            ROUTED.set(claim);
+            var claim = claim(id, tx);
+            if (isStored(id)) {
+                // Another send has ended since Artemis looked for the id.
+                claim.withdraw();
+                throw PendingDuplicateIds.outcomeUnknown(address, id);
+            }
             window().addToCache(id, tx, true);
             claim.registerCallbacks();
         } else {

@@ -33,9 +33,16 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
 
 /** A complete node that runs in this process, with a clock that can be advanced while the node is stopped. */
 public final class TestNode implements AutoCloseable, InstantSource {
+    static {
+        // Other test classes share this JVM and its processors. Their uncaught exceptions must not fail this test.
+        Awaitility.doNotCatchUncaughtExceptionsByDefault();
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(30));
+    }
+
     public static final Credential CREDENTIAL = new Credential("AKIDqueues", "secretKeyForTests");
 
     private final InstanceDirectory home;

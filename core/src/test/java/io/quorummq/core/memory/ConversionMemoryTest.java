@@ -10,7 +10,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 final class ConversionMemoryTest {
-    private final ConversionMemory memory = new ConversionMemory(100);
+    private final ConversionMemory memory = new ConversionMemory(100, Duration.ofDays(1));
 
     @Test
     void memoryOfTheProcessRunsAComputation() {
@@ -87,16 +87,15 @@ final class ConversionMemoryTest {
 
     @Test
     void largeComputationsAndConversionsWaitForEachOther() throws Exception {
-        var patient = new ConversionMemory(100, Duration.ofDays(1));
-        var conversion = patient.reserve(100);
+        var conversion = memory.reserve(100);
         var converter = new Thread(() -> conversion.begin(() -> {}));
-        patient.compute(200, () -> {
+        memory.compute(200, () -> {
             converter.start();
             return await().until(converter::getState, Thread.State.TIMED_WAITING::equals);
         });
         converter.join();
 
-        var computation = new FutureTask<>(() -> patient.compute(200, conversion::isHeld));
+        var computation = new FutureTask<>(() -> memory.compute(200, conversion::isHeld));
         var computer = new Thread(computation);
         computer.start();
         await().until(computer::getState, Thread.State.TIMED_WAITING::equals);

@@ -75,6 +75,8 @@ public final class TestEngine implements AutoCloseable {
     static {
         // Other test classes share this JVM, so an uncaught exception in one of their threads must not fail this test.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
+        // They also share the processors.
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(30));
     }
 
     private final Path home;

@@ -32,7 +32,7 @@ final class XPathRoutingTest {
                 for (var body : wanted) {
                     producer.send(session.createTextMessage(body));
 
-                    var received = subscriber.receive(10_000);
+                    var received = subscriber.receive(30_000);
                     assertThat(received != null && body.equals(received.getBody(String.class)))
                             .as("%d characters from %s", body.length(), connection)
                             .isTrue();

@@ -100,6 +100,9 @@ final class MqttDoubleColonTest {
         for (var topic : topics) {
             mqtt.connect().publish(message(topic, 1, topic).retained(true));
         }
+        // A message that arrives during a subscription can be delivered both as retained and as new.
+        RemoteConsumersTest.eventually(
+                () -> assertThat(mqtt.engine.broker().outboxes()).isEmpty());
 
         for (var topic : topics) {
             assertThat(mqtt.subscriber(topic).takeAll(topic)).containsExactly(topic);

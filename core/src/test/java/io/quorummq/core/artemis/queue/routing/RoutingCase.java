@@ -331,7 +331,7 @@ final class RoutingCase {
         leavesSource = true;
         near.create(source, queue -> isLastValue ? queue.setLastValueKey("key") : queue);
         near.send(source, message -> message.putStringProperty("key", "a"));
-        near.awaitCount(source, 1);
+        near.awaitFirst(source);
         start(() -> {
             near.deadLettersOf(source, target);
             step.run();

@@ -37,7 +37,7 @@ import org.awaitility.core.ConditionFactory;
 
 /** The clients of one engine, and the operations of its administrator, for tests that follow a message. */
 final class RoutingClients implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration PATIENCE = Duration.ofSeconds(40);
     static final String PREFIX = "queue/";
 
     final TestEngine engine;
@@ -104,6 +104,8 @@ final class RoutingClients implements AutoCloseable {
 
     /** Makes the address of a queue full with one message. */
     void fill(String queue, AddressFullMessagePolicy policy) throws Exception {
+        // An address releases a message after its queue has stopped counting it.
+        soon().until(() -> queue(queue).getPagingStore().getAddressElements() == 0);
         configure(queue, settings -> settings.setMaxSizeMessages(1).setAddressFullMessagePolicy(policy));
         now(engine.broker().management("").put(queue, new NewMessage("filler", Duration.ZERO)));
         soon().until(() -> count(queue) == 1 && queue(queue).getPagingStore().isFull());

@@ -127,7 +127,7 @@ final class RoutingRulesTest {
         broker.rollBack(dead);
         redrive(dead);
 
-        assertThat(broker.count(source)).isOne();
+        assertEachHasOne(source);
     }
 
     @Test
@@ -263,12 +263,13 @@ final class RoutingRulesTest {
         broker.divert(other, target, false);
         broker.send(source);
         broker.rollBack(source);
+        broker.awaitFirst(other + "-dead");
         broker.create(target);
 
         redrive(other + "-dead");
 
         assertEachHasOne(dead, other, target);
-        assertThat(broker.count(source)).isZero();
+        broker.awaitCount(source, 0);
     }
 
     @ParameterizedTest
@@ -366,6 +367,22 @@ final class RoutingRulesTest {
     }
 
     @Test
+    void messageWhoseMoveIsRejectedAsADuplicateStillCounts() throws Exception {
+        sendWithId();
+        broker.send(dead, message -> message.putStringProperty(DUPLICATE_ID, "id"));
+        var id = broker.awaitFirst(source).getMessageID();
+
+        assertThatThrownBy(() -> broker.control(source).moveMessage(id, dead, true))
+                .isInstanceOf(ActiveMQException.class);
+
+        broker.awaitFirst(source);
+        RoutingClients.soon().until(() -> broker.queue(source).getDeliveringCount() == 0);
+        assertEachHasOne(source, dead);
+        assertThat(RoutingClients.receive(broker.core, source)).isEqualTo("body");
+        broker.awaitCount(source, 0);
+    }
+
+    @Test
     void failedMoveDoesNotMakeItsRetryADuplicate() throws Exception {
         sendWithId();
         enableDeadLetters(false);
@@ -434,6 +451,7 @@ final class RoutingRulesTest {
     void messageWhoseMoveThrowsStaysAvailable() throws Exception {
         broker.send(source);
         broker.rollBack(source);
+        broker.awaitFirst(dead);
         broker.divert(source, target, true);
         broker.divert(target, source, true);
 
@@ -591,6 +609,7 @@ final class RoutingRulesTest {
 
     private static void redrive(String queue) {
         broker.awaitCount(queue, 1);
+        broker.awaitFirst(queue);
         broker.move(MessageMove.Kind.REDRIVE, queue, "", RemoteQueues.NONE);
     }
 

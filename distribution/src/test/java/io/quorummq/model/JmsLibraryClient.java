@@ -185,7 +185,8 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
                         + "?blockOnNonDurableSend=true&consumerWindowSize=0&producerWindowSize=-1&callTimeout=90000");
             case OPENWIRE ->
                 ClassicClient.at("tcp://" + endpoint + "?jms.alwaysSyncSend=true&jms.watchTopicAdvisories=false"
-                        + "&jms.redeliveryPolicy.maximumRedeliveries=0&jms.redeliveryPolicy.preDispatchCheck=false");
+                        + "&jms.redeliveryPolicy.maximumRedeliveries=0&jms.redeliveryPolicy.preDispatchCheck=false"
+                        + "&wireFormat.maxInactivityDurationInitalDelay=90000");
             default ->
                 new JmsConnectionFactory("amqp://" + endpoint
                         + "?jms.forceSyncSend=true&jms.prefetchPolicy.all=0&jms.connectTimeout=90000");

@@ -21,6 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the scenarios of a round step by step on one cluster, with its disruptions in between. */
 final class RoundRun implements AutoCloseable {
+    /** The Artemis client would use such a queue in place of a missing one. */
+    private static final String NO_FALLBACK_QUEUES =
+            "<address-setting match='jms.queue.#'><auto-create-queues>false</auto-create-queues></address-setting>";
+
     private static final Logger LOG = LoggerFactory.getLogger(RoundRun.class);
 
     private static final Duration STEP_MAX = Client.PATIENCE.multipliedBy(3).plus(Outgoing.LONG_DELAY);
@@ -81,7 +85,7 @@ final class RoundRun implements AutoCloseable {
 
     private void configure(String moreSettings) throws IOException {
         cluster.configure(
-                joined(Topology::addressSettings) + moreSettings,
+                NO_FALLBACK_QUEUES + joined(Topology::addressSettings) + moreSettings,
                 joined(Topology::diverts),
                 joined(Topology::addresses));
     }

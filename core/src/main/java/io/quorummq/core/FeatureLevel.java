@@ -77,6 +77,9 @@ public interface FeatureLevel {
     /** The level from which a new cluster records at which level it began, and checks the issuer of OIDC providers. */
     int FOUNDING_LEVEL = 6;
 
+    /** The level at which every node understands the token that a core client returns when it reconnects. */
+    int RECONNECT_TOKENS = 6;
+
     /** The level at which nodes send the kind of an error beside its text. */
     int ERROR_KINDS = 6;
 

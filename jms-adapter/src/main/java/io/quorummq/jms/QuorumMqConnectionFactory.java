@@ -13,9 +13,12 @@ import jakarta.jms.TopicConnectionFactory;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
+import java.util.Map;
 import javax.naming.Reference;
 import javax.naming.Referenceable;
 import javax.naming.StringRefAddr;
+import org.apache.qpid.jms.JmsConnection;
+import org.apache.qpid.jms.JmsConnectionExtensions;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -153,6 +156,12 @@ public final class QuorumMqConnectionFactory
             if (secretKey != null) {
                 factory.setPassword(secretKey);
             }
+            // With this ID, the broker lets a reconnecting client replace a connection that still holds its client id.
+            factory.setExtension(
+                    JmsConnectionExtensions.AMQP_OPEN_PROPERTIES.toString(),
+                    (connection, node) -> Map.of(
+                            "quorummq-connection-id",
+                            ((JmsConnection) connection).getId().toString()));
             return factory;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Invalid connection URI " + parsed + "?...: " + e.getMessage(), e);

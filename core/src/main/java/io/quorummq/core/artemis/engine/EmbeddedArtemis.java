@@ -34,6 +34,7 @@ import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.protocol.amqp.AmqpConnectionPlugin;
 import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
+import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.CatalogLists;
@@ -222,6 +223,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new FilterCorrector(),
                 new HttpTunnelCleaner(),
                 new LostConnectionCloser(server),
+                server.admission().reconnects(),
                 server.repeatedSends(),
                 server.branches(),
                 server.owners(),
@@ -306,6 +308,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
         if (credentials.externalLogins().isEnabled()) {
             server.getServiceRegistry().addIncomingInterceptor(new CoreLoginInterceptor());
         }
+        server.getServiceRegistry().addIncomingInterceptor(ReconnectTokens.interceptor());
+        server.admission()
+                .reconnects()
+                .openWireInterceptor()
+                .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());

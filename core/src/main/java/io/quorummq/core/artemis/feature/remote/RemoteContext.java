@@ -9,11 +9,14 @@ import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Futures;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +36,7 @@ final class RemoteContext {
     private final DeferredResponses responses;
     private final LinkTransport loopback;
     private final AtomicLong numbers = new AtomicLong();
+    private final Map<CompletableFuture<Void>, String> accountsByCleanup = new ConcurrentHashMap<>();
     private final Set<RemotingConnection> closed =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private volatile @Nullable LinkTransport transport;
@@ -182,6 +186,21 @@ final class RemoteContext {
     /** Returns whether {@link #disconnect} has closed the connection. */
     boolean hasClosed(RemotingConnection connection) {
         return closed.contains(connection);
+    }
+
+    /** Records that a client of another shard has gone, and that its temporary queues last until the future completes. */
+    void addCleanup(String account, CompletableFuture<Void> finished) {
+        if (accountsByCleanup.put(finished, account) == null) {
+            BackgroundTasks.whenDone(finished, (done, never) -> accountsByCleanup.remove(finished));
+        }
+    }
+
+    /** Completes when the temporary queues of the user's closed connections to other shards have been deleted. */
+    CompletableFuture<?> afterCleanups(String account) {
+        return Futures.allOf(accountsByCleanup.entrySet().stream()
+                .filter(cleanup -> cleanup.getValue().equals(account))
+                .map(Map.Entry::getKey)
+                .toList());
     }
 
     interface Writes {

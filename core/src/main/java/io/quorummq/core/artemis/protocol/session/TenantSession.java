@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
@@ -72,6 +73,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final SessionQueueRules queueRules;
     private final SessionSendRules sendRules;
     private final SessionUsage usage;
+    private final ReconnectTokens reconnectTokens;
     private final ResourceManager resources;
     private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
 
@@ -130,6 +132,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.admission = admission;
 
         this.usage = usage;
+        this.reconnectTokens = admission.reconnectTokensOf(this);
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNameResolver(
                 server,
@@ -183,6 +186,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
+        return reconnectTokens.addTo(queryQueue(name), name);
+    }
+
+    private QueueQueryResult queryQueue(SimpleString name) throws Exception {
         var own = names.queue(removePrefix(name));
         queueRules.checkName(own);
         closedConsumers.queried(own);
@@ -272,6 +279,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public Queue createQueue(QueueConfiguration queue) throws Exception {
+        reconnectTokens.redeem(queue);
         var address = names.resolveAddress(queue.getAddress());
         protocol.beforeCreateQueue(queue, address);
         if (address instanceof Remote remote) {
@@ -348,6 +356,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             shardRules.requireLocalQueue(queue.name());
         }
         usage.addConsumer(id);
+        reconnectTokens.beforeCreateConsumer(name);
         if (skipsPermissions || !enforceSecurity) {
             uncheckedConsumers.add(id);
         }

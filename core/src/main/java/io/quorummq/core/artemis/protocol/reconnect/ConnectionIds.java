@@ -9,6 +9,7 @@ import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingCo
 import org.apache.activemq.artemis.protocol.amqp.proton.handler.ExtCapability;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.qpid.proton.amqp.Symbol;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the IDs that OpenWire and AMQP clients generate for a connection and send again when they reconnect. */
 final class ConnectionIds {
@@ -36,18 +37,24 @@ final class ConnectionIds {
                         && QPID_CLIENT_ID.matcher(id).matches());
     }
 
-    /** Uses reflection, because this module does not depend on the OpenWire classes. */
     static Optional<String> ofOpenWire(RemotingConnection connection) {
         if (!OpenWire.PROTOCOL.equals(connection.getProtocolName()) || connection instanceof DelegatedLogin) {
             return Optional.empty();
         }
+        return Optional.ofNullable(fromContext(connection, "getConnectionId")).map(Object::toString);
+    }
+
+    static boolean isOpenWireReconnect(RemotingConnection connection) {
+        return Boolean.TRUE.equals(fromContext(connection, "isReconnect"));
+    }
+
+    /** Uses reflection, because this module does not depend on the OpenWire classes. */
+    private static @Nullable Object fromContext(RemotingConnection connection, String getter) {
         try {
             var context = connection.getClass().getMethod("getContext").invoke(connection);
-            return Optional.ofNullable(
-                            context.getClass().getMethod("getConnectionId").invoke(context))
-                    .map(Object::toString);
+            return context.getClass().getMethod(getter).invoke(context);
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("cannot read the ID of an OpenWire connection", e);
+            throw new LinkageError("cannot read the context of an OpenWire connection", e);
         }
     }
 }

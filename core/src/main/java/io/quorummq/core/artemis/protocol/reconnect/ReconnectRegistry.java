@@ -68,7 +68,11 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
         var openWireId = ConnectionIds.ofOpenWire(connection);
         if (openWireId.isPresent() || connection instanceof CoreRemotingConnection) {
             track(connection).cleanup.addSession(session);
-            openWireId.ifPresent(id -> replacePrevious(connection, session.getUsername(), id));
+        }
+        if (openWireId.isPresent() && ConnectionIds.isOpenWireReconnect(connection)) {
+            replacePrevious(connection, session.getUsername(), openWireId.get());
+        } else {
+            openWireId.ifPresent(id -> register(connection, session.getUsername(), id));
         }
     }
 

@@ -5,6 +5,7 @@ import static io.quorummq.core.artemis.engine.TestEngine.CREDENTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.engine.GatewayCluster;
 import io.quorummq.core.artemis.engine.TcpProxy;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.credential.Credential;
@@ -27,11 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which connections a reconnecting core client replaces, and that its token has no other effect. */
+/** Tests which connections a core client replaces when it reconnects through a follower, and that its token has no other effect. */
 final class ReconnectTokensTest {
     private static final SimpleString ORDERS = SimpleString.of("orders");
 
     private final Semaphore reconnects = new Semaphore(0);
+    private GatewayCluster cluster;
     private TestEngine engine;
     private TcpProxy proxy;
     private ServerLocator direct;
@@ -40,8 +42,9 @@ final class ReconnectTokensTest {
 
     @BeforeEach
     void start(@TempDir Path home) throws Exception {
-        engine = TestEngine.inMemory(home);
-        proxy = new TcpProxy(engine.port());
+        cluster = new GatewayCluster(home).serve();
+        engine = cluster.engine();
+        proxy = new TcpProxy(cluster.follower().port("all").orElseThrow());
         direct = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + engine.port());
         proxied = ActiveMQClient.createServerLocator(
                 "tcp://127.0.0.1:" + proxy.port() + "?reconnectAttempts=-1&connectionTTL=600000");
@@ -59,7 +62,7 @@ final class ReconnectTokensTest {
         direct.close();
         proxied.close();
         proxy.close();
-        engine.close();
+        cluster.close();
     }
 
     @Test

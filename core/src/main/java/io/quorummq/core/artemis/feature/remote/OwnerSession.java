@@ -125,7 +125,7 @@ final class OwnerSession implements SessionCallback {
     /** Ends the session once its consumers have been detached. */
     void close() {
         isClientGone = true;
-        context.addCleanup(connection.account(), cleanedUp);
+        context.addCleanup(connection, cleanedUp);
         context.execute(executor, () -> {
             if ((consumers.isEmpty() || link.isClosed()) && !connection.isDestroyed()) {
                 connection.onClosed();

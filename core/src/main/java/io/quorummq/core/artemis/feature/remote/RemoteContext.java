@@ -36,7 +36,7 @@ final class RemoteContext {
     private final DeferredResponses responses;
     private final LinkTransport loopback;
     private final AtomicLong numbers = new AtomicLong();
-    private final Map<CompletableFuture<Void>, String> accountsByCleanup = new ConcurrentHashMap<>();
+    private final Map<DelegatedConnection, CompletableFuture<Void>> cleanups = new ConcurrentHashMap<>();
     private final Set<RemotingConnection> closed =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private volatile @Nullable LinkTransport transport;
@@ -189,17 +189,17 @@ final class RemoteContext {
     }
 
     /** Records that a client of another shard has gone, and that its temporary queues last until the future completes. */
-    void addCleanup(String account, CompletableFuture<Void> finished) {
-        if (accountsByCleanup.put(finished, account) == null) {
-            BackgroundTasks.whenDone(finished, (done, never) -> accountsByCleanup.remove(finished));
+    void addCleanup(DelegatedConnection client, CompletableFuture<Void> finished) {
+        if (cleanups.put(client, finished) == null) {
+            BackgroundTasks.whenDone(finished, (done, never) -> cleanups.remove(client));
         }
     }
 
     /** Completes when the temporary queues of the user's closed connections to other shards have been deleted. */
     CompletableFuture<?> afterCleanups(String account) {
-        return Futures.allOf(accountsByCleanup.entrySet().stream()
-                .filter(cleanup -> cleanup.getValue().equals(account))
-                .map(Map.Entry::getKey)
+        return Futures.allOf(cleanups.entrySet().stream()
+                .filter(cleanup -> cleanup.getKey().account().equals(account))
+                .map(Map.Entry::getValue)
                 .toList());
     }
 

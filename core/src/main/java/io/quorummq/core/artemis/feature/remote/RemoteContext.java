@@ -9,11 +9,14 @@ import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Futures;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +36,7 @@ final class RemoteContext {
     private final DeferredResponses responses;
     private final LinkTransport loopback;
     private final AtomicLong numbers = new AtomicLong();
+    private final Map<DelegatedConnection, CompletableFuture<Void>> cleanups = new ConcurrentHashMap<>();
     private final Set<RemotingConnection> closed =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private volatile @Nullable LinkTransport transport;
@@ -182,6 +186,21 @@ final class RemoteContext {
     /** Returns whether {@link #disconnect} has closed the connection. */
     boolean hasClosed(RemotingConnection connection) {
         return closed.contains(connection);
+    }
+
+    /** Records that a client of another shard has gone, and that its temporary queues last until the future completes. */
+    void addCleanup(DelegatedConnection client, CompletableFuture<Void> finished) {
+        if (cleanups.put(client, finished) == null) {
+            BackgroundTasks.whenDone(finished, (done, never) -> cleanups.remove(client));
+        }
+    }
+
+    /** Completes when the temporary queues of the user's closed connections to other shards have been deleted. */
+    CompletableFuture<?> afterCleanups(String account) {
+        return Futures.allOf(cleanups.entrySet().stream()
+                .filter(cleanup -> cleanup.getKey().account().equals(account))
+                .map(Map.Entry::getValue)
+                .toList());
     }
 
     interface Writes {

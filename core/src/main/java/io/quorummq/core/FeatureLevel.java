@@ -80,6 +80,9 @@ public interface FeatureLevel {
     /** The level at which nodes send the kind of an error beside its text. */
     int ERROR_KINDS = 6;
 
+    /** The level at which a stopping node asks the leaders to drain the connections that it relays. */
+    int RELAY_DRAIN = 6;
+
     /** The level at which {@code ::} is escaped in MQTT topics and client ids. */
     int MQTT_COLONS = 6;
 

@@ -42,6 +42,7 @@ import io.quorummq.control.recovery.RestorePause;
 import io.quorummq.control.recovery.ShardRecoveryHandler;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.routing.GatewayMeters;
+import io.quorummq.control.routing.RelayDrain;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.NodeServices;
 import io.quorummq.control.service.PeriodicTaskRunner;
@@ -283,6 +284,7 @@ final class NodeAssembly {
                 scheduledBackups,
                 cmq,
                 new PeriodicTaskRunner(() -> services().periodicTasks(), System::nanoTime),
+                new RelayDrain(node.self(), shared.ports().gateway(), shards, metadata.level()),
                 serving);
     }
 

@@ -85,6 +85,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +109,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final AuthorizationPolicy authorization;
     private final CredentialSecurityManager security;
     private final EngineServer server;
+    private final EngineDrain drain;
     private List<LoadedPlugin> plugins = List.of();
     private volatile @Nullable ArtemisBroker broker;
     private volatile @Nullable Runnable afterLastClient;
@@ -143,6 +145,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.server =
                 new EngineServer(configuration, security, storage, context, sendLimits, settings.unpagedIdleMessages());
         this.sendPolicy = server.sendPolicy();
+        this.drain = new EngineDrain(server, settings.drainTimeout());
         context.parts(parts());
     }
 
@@ -237,6 +240,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new DivertCopyPlugin(server),
                 federation,
                 incomingFlow,
+                drain.plugin(),
                 new StompConnectionPlugin(
                         context.part(ResourceLimitEngine.class),
                         incomingFlow.frameBytesMax(),
@@ -421,15 +425,29 @@ public final class EmbeddedArtemis implements AutoCloseable {
         afterLastClient = action;
     }
 
-    /** Closes the acceptors and then the store. Everything that was acknowledged is already on disk. */
+    /**
+     * Stops taking requests, answers those in progress, and disconnects the clients. The engine must be closed or
+     * abandoned afterward.
+     *
+     * @param isFenced ends the wait when nothing more can be stored
+     */
+    public void drain(BooleanSupplier isFenced) {
+        var loaded = broker;
+        if (loaded != null) {
+            drain.run(loaded.requests(), remote(), isFenced);
+        }
+    }
+
+    /** Drains the engine unless that was done, and closes the store. Everything that was acknowledged is already on disk. */
     @Override
     public void close() {
+        drain(() -> false);
         var action = afterLastClient;
         if (action != null) {
             outboxes().keepForwardingUntil(action);
         }
         stopServing();
-        new ServerTerminator(server).closeOpenWireConnections();
+        server.registerActivateCallback(new TemporaryQueueCleanup(server));
         try {
             server.stop();
         } catch (Exception e) {

@@ -24,6 +24,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +153,11 @@ public final class ActiveBroker implements ShardEngine {
 
     public void closeConnectionsOf(String secretId) {
         engine.closeConnectionsOf(secretId);
+    }
+
+    @Override
+    public void drain(BooleanSupplier isFenced) {
+        engine.drain(isFenced);
     }
 
     @Override

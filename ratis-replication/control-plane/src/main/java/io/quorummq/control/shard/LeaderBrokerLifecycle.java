@@ -128,7 +128,10 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
 
     @Override
     public void prepareToStepDown(Leadership leadership) {
-        deactivate(ShardEngine::close);
+        // The engine stays accessible meanwhile, because the requests in progress may need other shards, and theirs
+        // this one.
+        serving().ifPresent(last -> last.engine().drain(leadership.log()::isFenced));
+        deactivate(leadership.log().isFenced() ? ShardEngine::abandon : ShardEngine::close);
     }
 
     @Override

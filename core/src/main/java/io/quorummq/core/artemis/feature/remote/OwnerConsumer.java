@@ -43,7 +43,7 @@ final class OwnerConsumer {
     private final RemoteContext context;
     private final Link link;
     private final ServerConsumer real;
-    private final Runnable onDetached;
+    private final OwnerSession client;
     private final long messageBytesMax;
     private final NavigableMap<Long, MessageReference> unsettled = new ConcurrentSkipListMap<>();
     private final AtomicLong sentMessages = new AtomicLong();
@@ -56,11 +56,11 @@ final class OwnerConsumer {
     private long lastDelivery;
     private boolean isDetached;
 
-    OwnerConsumer(RemoteContext context, Link link, ServerConsumer real, Runnable onDetached) {
+    OwnerConsumer(RemoteContext context, Link link, ServerConsumer real, OwnerSession client) {
         this.context = context;
         this.link = link;
         this.real = real;
-        this.onDetached = onDetached;
+        this.client = client;
         this.messageBytesMax = context.outboxes().messageBytesMax();
     }
 
@@ -68,8 +68,16 @@ final class OwnerConsumer {
         return real;
     }
 
+    OwnerSession client() {
+        return client;
+    }
+
+    boolean hasUnsettled() {
+        return !unsettled.isEmpty();
+    }
+
     boolean hasCredit() {
-        return sentMessages.get() < messageLimit && sentBytes.get() < byteLimit;
+        return !context.isDraining() && sentMessages.get() < messageLimit && sentBytes.get() < byteLimit;
     }
 
     /** Returns whether there is credit for the message that the queue is about to deliver. */
@@ -259,7 +267,7 @@ final class OwnerConsumer {
         unsettled.values().retainAll(held);
         isDetached = true;
         real.close(false);
-        onDetached.run();
+        client.onDetached(real.getID());
     }
 
     /** Returns whether the connection's shard has nothing left to say about this consumer. */

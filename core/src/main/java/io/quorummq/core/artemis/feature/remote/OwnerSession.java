@@ -106,12 +106,16 @@ final class OwnerSession implements SessionCallback {
                         request.isBrowser(),
                         false,
                         -1);
-        var consumer = new OwnerConsumer(context, link, real, () -> onDetached(request.consumer()));
+        var consumer = new OwnerConsumer(context, link, real, this);
         consumers.put(request.consumer(), consumer);
         return consumer;
     }
 
-    private void onDetached(long consumer) {
+    boolean isClientGone() {
+        return isClientGone;
+    }
+
+    void onDetached(long consumer) {
         consumers.remove(consumer);
         if (isClientGone) {
             close();

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -36,6 +37,7 @@ final class RemoteContext {
     private final Set<RemotingConnection> closed =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private volatile @Nullable LinkTransport transport;
+    private volatile boolean isDraining;
     private volatile boolean isStopping;
     private @Nullable CompletableFuture<Void> idsReserved;
 
@@ -87,6 +89,15 @@ final class RemoteContext {
 
     boolean isEnabled() {
         return transport != null && engine.level().allows(FeatureLevel.REMOTE_CONSUMERS);
+    }
+
+    /** Returns whether the engine is about to stop, and delivers nothing more to other shards. */
+    boolean isDraining() {
+        return isDraining;
+    }
+
+    void drain() {
+        isDraining = true;
     }
 
     boolean isStopping() {
@@ -177,6 +188,17 @@ final class RemoteContext {
         BackgroundTasks.logFailure(
                 new ClientCloser(server).closeConnection(connection, reason),
                 "closing the connection from " + connection.getRemoteAddress());
+    }
+
+    /** Works like {@link #disconnect}, but first answers the requests that the connection has in progress. */
+    void drainAndDisconnect(RemotingConnection connection, String reason) {
+        var drain = ConnectionDrain.of(connection);
+        if (drain.isEmpty() || isStopping) {
+            disconnect(connection, reason);
+        } else if (connection.getTransportConnection().isOpen() && closed.add(connection)) {
+            LOG.info("Closing the connection from {}, because {}", connection.getRemoteAddress(), reason);
+            drain.get().start();
+        }
     }
 
     /** Returns whether {@link #disconnect} has closed the connection. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.feature.remote.ConsumerRequest;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
@@ -30,6 +31,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
@@ -571,7 +573,15 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public List<Long> acknowledge(long consumer, long message) throws Exception {
-        return runAcknowledgement(() -> super.acknowledge(consumer, message));
+        try {
+            return runAcknowledgement(() -> super.acknowledge(consumer, message));
+        } catch (ActiveMQIllegalStateException unknownMessage) {
+            // After a reconnect, a core client acknowledges its last message. Artemis would only log that as an error.
+            if (IncomingFlowControl.ignoresFailedAcks(this)) {
+                return List.of();
+            }
+            throw unknownMessage;
+        }
     }
 
     @Override

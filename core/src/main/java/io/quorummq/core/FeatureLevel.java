@@ -83,6 +83,9 @@ public interface FeatureLevel {
     /** The level at which {@code ::} is escaped in MQTT topics and client ids. */
     int MQTT_COLONS = 6;
 
+    /** The level at which shards store, and tell each other, which messages an application may have seen. */
+    int REDELIVERED_FLAG = 6;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

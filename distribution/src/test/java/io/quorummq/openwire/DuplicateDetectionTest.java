@@ -49,7 +49,8 @@ final class DuplicateDetectionTest {
         cmq = CmqClient.blocking(
                 URI.create("http://127.0.0.1:" + node.port(Port.CMQ)), TestNode.CREDENTIAL, node, new Random(1));
         connection = ClassicClient.at("failover:(tcp://127.0.0.1:" + node.port(Port.CORE)
-                        + ")?useExponentialBackOff=false&jms.redeliveryPolicy.maximumRedeliveries=0")
+                        + ")?useExponentialBackOff=false&jms.redeliveryPolicy.maximumRedeliveries=0"
+                        + "&jms.redeliveryPolicy.preDispatchCheck=false")
                 .createConnection(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey());
         connection.start();
     }
@@ -216,6 +217,7 @@ final class DuplicateDetectionTest {
             for (var id : sent) {
                 var again = consumer.receive(PATIENCE);
                 assertThat(again.getJMSMessageID()).isEqualTo(id);
+                assertThat(again.getJMSRedelivered()).isTrue();
                 again.acknowledge();
             }
         }

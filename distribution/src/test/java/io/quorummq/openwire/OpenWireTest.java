@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the features used by ActiveMQ Classic applications work over OpenWire. */
 final class OpenWireTest {
@@ -234,6 +236,38 @@ final class OpenWireTest {
 
         assertThat(consumer.receive(MOMENT)).isNull();
         assertThat(drain(connection.createSession().createConsumer(out))).containsExactly("result");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"session", "connection", "socket"})
+    void receivedMessagesAreFlaggedAndPrefetchedOnesAreNot(String closed) throws Exception {
+        var session = connection.createSession();
+        var queue = session.createQueue(name("flagged"));
+        send(queue, "a", "b", "c");
+        var other = NODE.classic("");
+        var holding = other.createSession(Session.CLIENT_ACKNOWLEDGE);
+        var held = holding.createConsumer(queue);
+        assertThat(text(held.receive(PATIENCE))).isEqualTo("a");
+        assertThat(text(held.receive(PATIENCE))).isEqualTo("b");
+
+        if (closed.equals("socket")) {
+            assertThat(text(held.receive(PATIENCE))).isEqualTo("c");
+            var classic = JmsNamespaceProxy.of(other);
+            ((Transport) classic.getClass().getMethod("getTransport").invoke(classic)).stop();
+        } else {
+            if (closed.equals("session")) {
+                holding.close();
+            }
+            other.close();
+        }
+
+        var consumer = session.createConsumer(queue);
+        for (var received = 0; received < 3; received++) {
+            var message = consumer.receive(PATIENCE);
+            assertThat(message.getJMSRedelivered())
+                    .as(text(message))
+                    .isEqualTo(closed.equals("socket") || !text(message).equals("c"));
+        }
     }
 
     @Test

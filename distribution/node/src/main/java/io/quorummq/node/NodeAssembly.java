@@ -39,6 +39,7 @@ import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.placement.tenant.UsageExchange;
 import io.quorummq.control.recovery.LogShipper;
 import io.quorummq.control.recovery.RestorePause;
+import io.quorummq.control.recovery.ShardHistory;
 import io.quorummq.control.recovery.ShardRecoveryHandler;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.routing.GatewayMeters;
@@ -253,6 +254,7 @@ final class NodeAssembly {
                         peers,
                         node.scheduler()),
                 new RestorePause(shards, layout, node.scheduler()),
+                new ShardHistory(shards, level),
                 new OutboxCommandHandler(shards, layout, level),
                 new RemoteConsumerService(self, shards, layout, level));
     }

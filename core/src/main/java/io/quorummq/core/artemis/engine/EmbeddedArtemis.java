@@ -51,6 +51,7 @@ import io.quorummq.core.artemis.queue.consumer.BrowserRules;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.queue.send.DivertCopyPlugin;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
@@ -182,6 +183,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new QueueRecords(server, queues, creationTimes, unreadable),
                 delivery,
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
+                new SeenEngine(server, context.level(), context.clock()),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
                 new PluginEngine(server, security.owners()::of, context.budget(), context.clock()),
@@ -254,6 +256,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Makes the engine run the node's plugins. Must be called before the engine starts. */
     public void use(List<LoadedPlugin> loaded) {
         plugins = loaded;
+    }
+
+    /**
+     * Identifies the last reset of the files to an earlier state, such as a restore. If the ID is new and not 0,
+     * all stored messages get the redelivered flag. Must be called before the engine starts.
+     */
+    public void lastLoss(long id) {
+        context.part(SeenEngine.class).lastLoss(id);
     }
 
     /**
@@ -428,6 +438,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         if (action != null) {
             outboxes().keepForwardingUntil(action);
         }
+        context.part(SeenEngine.class).stopDeliveries();
         stopServing();
         new ServerTerminator(server).closeOpenWireConnections();
         try {

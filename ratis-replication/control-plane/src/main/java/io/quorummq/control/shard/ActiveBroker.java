@@ -72,6 +72,11 @@ public final class ActiveBroker implements ShardEngine {
         engine.use(plugins);
     }
 
+    /** Works like {@link EmbeddedArtemis#lastLoss}. */
+    public void lastLoss(long id) {
+        engine.lastLoss(id);
+    }
+
     /** Works like {@link EmbeddedArtemis#pauseAfterRestore}. */
     public void pauseAfterRestore() {
         engine.pauseAfterRestore();

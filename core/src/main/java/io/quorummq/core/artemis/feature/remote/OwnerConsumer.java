@@ -4,7 +4,9 @@ package io.quorummq.core.artemis.feature.remote;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.artemis.storage.StorageOperation;
@@ -75,7 +77,7 @@ final class OwnerConsumer {
     /** Returns whether there is credit for the message that the queue is about to deliver. */
     boolean offer(MessageReference ref) {
         wasOffered = true;
-        if (!hasCredit()) {
+        if (!hasCredit() || !DeliveryPermit.of(real).admits(ref)) {
             return false;
         }
         offered = ref;
@@ -122,7 +124,8 @@ final class OwnerConsumer {
         sentMessages.incrementAndGet();
         sentBytes.addAndGet(encoded.size());
         var origin = new MqttShards.Origin(real.getQueue().getID(), ref.getMessageID());
-        return new Frame.Deliver(real.getID(), recalls.get(), lastDelivery, count, needsNewId, origin, encoded);
+        return new Frame.Deliver(
+                real.getID(), recalls.get(), lastDelivery, count, needsNewId, context.sendsFlag(ref), origin, encoded);
     }
 
     void onEndOfQueue() {
@@ -155,6 +158,14 @@ final class OwnerConsumer {
         }
     }
 
+    /** Takes back all deliveries, any of which may have reached the application, and closes the real consumer. */
+    void onLinkLost() throws Exception {
+        real.setStarted(false);
+        unsettled.values().forEach(RedeliveredFlag::set);
+        recall(0);
+        detach();
+    }
+
     /** Runs delivery rounds until one finds no credit or no message. Paged messages are read first, on the queue's executor. */
     CompletableFuture<Void> flush() {
         var flushed = new CompletableFuture<Void>();
@@ -169,15 +180,15 @@ final class OwnerConsumer {
         if (real.isBrowseOnly() && !real.isClosed()) {
             real.promptDelivery();
         }
-        queue.getExecutor()
-                .execute(() -> queue.getExecutor().execute(() -> {
-                    ReadyListener nextRound = () -> flush(flushed, roundsLeft - 1);
-                    if (!wasOffered || !hasCredit() || roundsLeft == 0) {
-                        flushed.complete(null);
-                    } else if (link.isWritable(nextRound)) {
-                        nextRound.readyForWriting();
-                    }
-                }));
+        Runnable endRound = () -> DeliveryPermit.of(real).afterHeldDeliveries(() -> {
+            ReadyListener nextRound = () -> flush(flushed, roundsLeft - 1);
+            if (!wasOffered || !hasCredit() || roundsLeft == 0) {
+                flushed.complete(null);
+            } else if (link.isWritable(nextRound)) {
+                nextRound.readyForWriting();
+            }
+        });
+        queue.getExecutor().execute(() -> queue.getExecutor().execute(endRound));
     }
 
     /** Removes a delivery from the consumer. The result is empty if it was settled, or Artemis has closed the consumer. */
@@ -215,6 +226,9 @@ final class OwnerConsumer {
             }
             take(released.delivery()).ifPresent(ref -> {
                 ref.setDeliveryCount(released.count());
+                if (released.isFlagged()) {
+                    RedeliveredFlag.set(ref);
+                }
                 if (released.isRefused() && !isDetached) {
                     ConsumerRejections.reject(real, ref);
                 }

@@ -274,10 +274,7 @@ final class OwnerLink implements Link.Listener {
             return;
         }
         for (var consumer : consumers.values()) {
-            logFailure(context.write(() -> {
-                consumer.recall(0);
-                consumer.detach();
-            }));
+            logFailure(context.write(consumer::onLinkLost));
         }
         consumers.clear();
         clients.values().forEach(OwnerSession::close);

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.Accounts;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.util.Map;
@@ -164,6 +165,7 @@ final class OwnerSession implements SessionCallback {
     /** Artemis cancels deliveries here only when this engine stops or a delivery fails, which is an attempt for that message. */
     @Override
     public boolean updateDeliveryCountAfterCancel(ServerConsumer consumer, MessageReference ref, boolean failed) {
+        RedeliveredFlag.set(ref);
         if (!DeliveryAttemptTracker.isCharged(consumer, ref)) {
             ref.decrementDeliveryCount();
         }

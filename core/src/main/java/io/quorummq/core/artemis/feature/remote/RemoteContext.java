@@ -4,7 +4,9 @@ package io.quorummq.core.artemis.feature.remote;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -18,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +61,11 @@ final class RemoteContext {
 
     EngineContext engine() {
         return engine;
+    }
+
+    /** Returns whether a frame carries the redelivered flag for this message. */
+    boolean sendsFlag(MessageReference ref) {
+        return RedeliveredFlag.isSet(ref) && engine.part(SeenEngine.class).isEnabled();
     }
 
     TenantResolver owners() {

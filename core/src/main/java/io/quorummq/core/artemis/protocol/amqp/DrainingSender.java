@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.protocol.amqp;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.ConvertedMessageReference;
 import io.quorummq.core.artemis.message.convert.DeliveryMemory;
+import io.quorummq.core.artemis.message.convert.DeliveryPermit;
+import io.quorummq.core.artemis.message.convert.RedeliveredReference;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -71,6 +73,9 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     @Override
     public void onMessage(Delivery delivery) throws ActiveMQAMQPException {
+        if (delivery.getContext() instanceof RedeliveredReference shown) {
+            delivery.setContext(shown.stored()); // A rollback finds the delivery by this reference.
+        }
         var state = delivery.getRemoteState();
         if (!isClosed() && state instanceof TransactionalState inTransaction) {
             transaction = (ProtonTransactionImpl)
@@ -152,7 +157,9 @@ final class DrainingSender extends ProtonServerSenderContext {
         if (getBrokerConsumer().isBrowseOnly()) {
             getBrokerConsumer().promptDelivery(); // A browser iterates over the queue on its own.
         }
-        queue.getExecutor().execute(() -> queue.getExecutor().execute(() -> connection.runNow(this::afterRound)));
+        var permit = DeliveryPermit.of(getBrokerConsumer());
+        Runnable endRound = () -> permit.afterHeldDeliveries(() -> connection.runNow(this::afterRound));
+        queue.getExecutor().execute(() -> queue.getExecutor().execute(endRound));
     }
 
     private void afterRound() {

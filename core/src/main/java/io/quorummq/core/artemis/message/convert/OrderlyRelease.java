@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.netty.util.AttributeKey;
+import java.util.List;
 import org.apache.activemq.artemis.core.protocol.core.impl.CoreSessionCallback;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -9,8 +10,9 @@ import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContex
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.spi.core.remoting.Connection;
-import org.apache.qpid.proton.engine.Endpoint;
+import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.EndpointState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the client of a session has released messages itself, and has thereby reported which ones its application
@@ -46,9 +48,11 @@ public final class OrderlyRelease {
     boolean appliesTo(ServerConsumer consumer) {
         if (consumer.getProtocolContext() instanceof ProtonServerSenderContext context) {
             var link = context.getSender();
-            return isClosedWithoutError(link)
-                    || isClosedWithoutError(link.getSession())
-                    || isClosedWithoutError(link.getSession().getConnection());
+            var endpoints = List.of(link, link.getSession(), link.getSession().getConnection());
+            // A client also closes its end in response to the broker, which then has stated an error.
+            return endpoints.stream().anyMatch(end -> end.getRemoteState() == EndpointState.CLOSED)
+                    && endpoints.stream()
+                            .noneMatch(end -> isError(end.getCondition()) || isError(end.getRemoteCondition()));
         }
         if (WireFormat.of(consumer) == WireFormat.OPENWIRE) {
             // A session has consumers left only if it ends with its connection.
@@ -59,8 +63,7 @@ public final class OrderlyRelease {
         return session instanceof CoreSessionCallback && transport.isOpen();
     }
 
-    private static boolean isClosedWithoutError(Endpoint endpoint) {
-        var error = endpoint.getRemoteCondition();
-        return endpoint.getRemoteState() == EndpointState.CLOSED && (error == null || error.getCondition() == null);
+    private static boolean isError(@Nullable ErrorCondition error) {
+        return error != null && error.getCondition() != null;
     }
 }

@@ -98,17 +98,18 @@ final class RedeliveredFlagTest {
 
     @Test
     void crashFlagsOnlyTheStartOfAPagedBacklog() throws Exception {
-        var settings = "<max-size-bytes>0</max-size-bytes><page-size-bytes>100K</page-size-bytes>";
+        var settings = "<max-size-bytes>0</max-size-bytes><page-size-bytes>100K</page-size-bytes>"
+                + "<max-read-page-bytes>10M</max-read-page-bytes>";
         try (var engine = TestEngine.with(home, settings)) {
-            send(engine, Protocol.CORE, 200, 10_000);
-            hold(engine, Protocol.AMQP, 12);
+            send(engine, Protocol.CORE, 120, 10_000);
+            hold(engine, Protocol.AMQP, 50);
             copyFiles();
         }
         try (var engine = TestEngine.with(crashed, settings)) {
-            var flags = flags(engine, Protocol.CORE, 200);
+            var flags = flags(engine, Protocol.CORE, 120);
 
-            assertThat(flags.subList(0, 12)).containsOnly(true);
-            assertThat(flags.subList(50, 200)).containsOnly(false);
+            assertThat(flags.subList(0, 50)).containsOnly(true);
+            assertThat(flags.subList(90, 120)).containsOnly(false);
         }
     }
 
@@ -237,6 +238,26 @@ final class RedeliveredFlagTest {
             }
 
             assertThat(received).succeedsWithin(PATIENCE).isEqualTo(true);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void crashAfterTheLastConsumerHasLeftFlagsOnlyWhatItReceived(Protocol protocol) throws Exception {
+        try (var engine = TestEngine.inMemory(home)) {
+            send(engine, protocol, 3, 10);
+            hold(engine, protocol, 2);
+            closeAbandonedConnections();
+            awaitDelivering(engine, 0);
+            await().atMost(PATIENCE).until(() -> engine.gate().getConsumerCount() == 0);
+            engine.gate().seen().review();
+            engine.gate().seen().review();
+            TestEngine.awaitExecutor(engine.gate());
+            send(engine, protocol, 1, 10); // Waits for the earlier writes too.
+            copyFiles();
+        }
+        try (var engine = TestEngine.inMemory(crashed)) {
+            assertThat(flags(engine, protocol, 4)).containsExactly(true, true, false, false);
         }
     }
 

@@ -5,7 +5,9 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -22,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +67,11 @@ final class RemoteContext {
 
     EngineContext engine() {
         return engine;
+    }
+
+    /** Returns whether a frame carries the redelivered flag for this message. */
+    boolean sendsFlag(MessageReference ref) {
+        return RedeliveredFlag.isSet(ref) && engine.part(SeenEngine.class).isEnabled();
     }
 
     TenantResolver owners() {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.connection.flow;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import io.quorummq.core.artemis.extension.WriteCompletion;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,7 +15,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ServerSession;
@@ -116,8 +116,7 @@ public final class ConnectionDrain {
         after(GRACE, handler::discardInput);
         var finished = until(handler::tryDiscardInput)
                 .thenCompose(discarding -> until(input::hasExecutedRequests))
-                // A message that needs no acknowledgement would be lost if it were delivered after the end of the
-                // output.
+                // A message that needs no acknowledgement would be lost if it followed the end of the output.
                 .thenRunAsync(() -> sessions.forEach(ServerSession::stop), pool)
                 .thenCompose(stopped -> responses())
                 .thenCompose(sent -> pause(GRACE.minus(throttle.sinceLastFlush())))
@@ -132,25 +131,9 @@ public final class ConnectionDrain {
                 .thenCompose(executed -> CompletableFuture.allOf(Stream.concat(
                                 sessions.stream().map(ServerSession::getSessionContext),
                                 Stream.ofNullable(protocolWrites))
-                        .map(ConnectionDrain::completionOf)
+                        .map(WriteCompletion::whenEnded)
                         .toArray(CompletableFuture[]::new)))
                 .thenCompose(stored -> until(() -> input.flushResponses() && handler.flushOutput()));
-    }
-
-    private static CompletableFuture<Void> completionOf(OperationContext context) {
-        var completion = new CompletableFuture<Void>();
-        context.executeOnCompletion(new IOCallback() {
-            @Override
-            public void done() {
-                completion.complete(null);
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                done();
-            }
-        });
-        return completion;
     }
 
     /** An idle client may not be reading at all. It is not waited for, and the kernel still delivers what it has. */

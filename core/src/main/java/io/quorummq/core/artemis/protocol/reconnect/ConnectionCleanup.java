@@ -2,18 +2,17 @@
 package io.quorummq.core.artemis.protocol.reconnect;
 
 import io.quorummq.core.artemis.extension.ClientConnections;
+import io.quorummq.core.artemis.extension.WriteCompletion;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Futures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.remoting.CloseListener;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
@@ -30,7 +29,7 @@ final class ConnectionCleanup {
     private final ActiveMQServer server;
     private final RemotingConnection connection;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final Map<ServerSession, CompletableFuture<Void>> sessions = new ConcurrentHashMap<>();
+    private final Set<CompletableFuture<Void>> sessionEnds = ConcurrentHashMap.newKeySet();
 
     /** The executors of the sessions. Artemis keeps that of a closed session only if it has a temporary queue to delete. */
     private final Set<Executor> executors = Collections.newSetFromMap(new WeakHashMap<>());
@@ -61,32 +60,20 @@ final class ConnectionCleanup {
         synchronized (this) {
             executors.add(session.getSessionExecutor());
         }
-        sessions.put(session, new CompletableFuture<>());
-        // Artemis calls this after it has closed the consumers.
-        session.addCloseable(failed -> onSessionClosed(session));
+        var consumersClosed = new CompletableFuture<Void>();
+        // The session's context completes when other shards have closed its consumers too.
+        var ended = consumersClosed.thenCompose(done -> WriteCompletion.whenEnded(session.getSessionContext()));
+        sessionEnds.add(ended);
+        BackgroundTasks.whenDone(ended, (done, failure) -> sessionEnds.remove(ended));
+        session.addCloseable(failed -> consumersClosed.complete(null));
         if (session.isClosed()) {
-            onSessionClosed(session);
+            consumersClosed.complete(null);
         }
-    }
-
-    /** The session's context completes when other shards have closed its consumers too. */
-    private void onSessionClosed(ServerSession session) {
-        session.getSessionContext().executeOnCompletion(new IOCallback() {
-            @Override
-            public void done() {
-                Optional.ofNullable(sessions.remove(session)).ifPresent(ended -> ended.complete(null));
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                done();
-            }
-        });
     }
 
     /** Completes when the consumers and temporary queues of the {@linkplain #closed closed} connection are gone. */
     CompletableFuture<Void> whenFinished() {
-        return Futures.allOf(List.copyOf(sessions.values()))
+        return Futures.allOf(List.copyOf(sessionEnds))
                 .thenCompose(ended -> ClientConnections.afterTemporaryQueueDeletions(server, executors()))
                 .thenCompose(deleted -> afterSocketListeners());
     }

@@ -586,6 +586,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             return runAcknowledgement(() -> super.acknowledge(consumer, message));
         } catch (ActiveMQIllegalStateException unknownMessage) {
             // After a reconnect, a core client acknowledges its last message. Artemis would only log that as an error.
+            // It has already marked the transaction, if there is one, as rollback-only.
             if (IncomingFlowControl.ignoresFailedAcks(this)) {
                 return List.of();
             }

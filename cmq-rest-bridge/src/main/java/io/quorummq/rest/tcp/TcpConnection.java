@@ -148,13 +148,7 @@ public final class TcpConnection extends AbstractConnection implements Connectio
         // Restart the header deadline, which applies to each frame separately.
         endPoint.requestBegan();
         endPoint.requestEnded();
-        // Counted before the check for a stop, so that the stop cannot overlook the request.
-        inFlight.requestStarted();
-        try {
-            perform(target.flip());
-        } finally {
-            inFlight.requestFinished();
-        }
+        perform(target.flip());
         return session.isLoggedIn();
     }
 
@@ -178,28 +172,24 @@ public final class TcpConnection extends AbstractConnection implements Connectio
     }
 
     private void perform(ByteBuffer request) {
+        // Counted before the check, so that a stop cannot end the output while the request executes.
+        inFlight.requestStarted();
+        unanswered.incrementAndGet();
         if (inFlight.isDraining()) {
             // Drop the request without a response, so that the client retries it on another node. In-flight requests
             // receive their responses before the connection is closed.
             bounds.free.addAndGet(reserved.getAndSet(0));
-            if (unanswered.get() == 0) {
-                endOutput();
-            }
+            finishRequest();
             return;
         }
         var cost = request.remaining() + REQUEST_BYTES;
-        var answer = session.handleFrame(request);
+        var answer = handle(request);
         var memory = reserved.getAndSet(0);
         held.addAndGet(cost);
-        inFlight.requestStarted();
-        unanswered.incrementAndGet();
         BackgroundTasks.whenDone(answer, (message, bug) -> {
             bounds.free.addAndGet(memory);
             Runnable end = () -> {
-                if (unanswered.decrementAndGet() == 0 && inFlight.isDraining()) {
-                    endOutput();
-                }
-                inFlight.requestFinished();
+                finishRequest();
                 release(cost);
                 if (bug != null || !session.isLoggedIn()) {
                     close();
@@ -215,6 +205,22 @@ public final class TcpConnection extends AbstractConnection implements Connectio
                         bug);
             }
         });
+    }
+
+    private CompletableFuture<byte[]> handle(ByteBuffer request) {
+        try {
+            return session.handleFrame(request);
+        } catch (RuntimeException | Error unreadable) {
+            finishRequest();
+            throw unreadable;
+        }
+    }
+
+    private void finishRequest() {
+        if (unanswered.decrementAndGet() == 0 && inFlight.isDraining()) {
+            endOutput();
+        }
+        inFlight.requestFinished();
     }
 
     /** Gives the client a moment to close first. A request to a closed socket would reset it, and discard responses. */

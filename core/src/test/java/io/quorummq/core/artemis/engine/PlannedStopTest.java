@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.queue.QueueAttributes;
+import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +23,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
+import org.apache.activemq.artemis.core.protocol.core.impl.ActiveMQSessionContext;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.NullResponseMessage;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -131,6 +137,41 @@ final class PlannedStopTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void asynchronousSendIsCompletedOrNotStored(boolean isCore) throws Exception {
+        try (var engine = TestEngine.withLimits(home, "drain-timeout-millis=10000");
+                var core = new ActiveMQConnectionFactory(
+                        "tcp://127.0.0.1:" + engine.port() + "?confirmationWindowSize=1048576")) {
+            var login = TestEngine.CREDENTIAL;
+            var connection = isCore ? core.createConnection(login.secretId(), login.secretKey()) : engine.amqp();
+            clients.add(connection);
+            var session = connection.createSession();
+            var producer = session.createProducer(null);
+            var completed = new AtomicLong();
+            var listener = new CompletionListener() {
+                @Override
+                public void onCompletion(Message message) {
+                    completed.incrementAndGet();
+                }
+
+                @Override
+                public void onException(Message message, Exception notStored) {}
+            };
+            add(
+                    engine,
+                    "orders",
+                    () -> producer.send(session.createQueue("orders"), session.createMessage(), listener));
+            confirmed.put("orders", completed);
+            startSenders();
+
+            engine.stopUnchecked();
+            engine.restart();
+
+            assertOnlyConfirmedAreStored(engine);
+        }
+    }
+
     @Test
     void clientThatKeepsSendingAndNeverReadsCannotPreventTheStop() throws Exception {
         try (var engine = TestEngine.withLimits(home, "drain-timeout-millis=300");
@@ -184,7 +225,24 @@ final class PlannedStopTest {
                     session.commit();
                 }
             });
+            if (session instanceof ActiveMQSession core) {
+                confirmed.put(queue.getQueueName(), countResponses(core));
+            }
         }
+    }
+
+    /** Counts responses as they arrive, because the Artemis client discards one if its thread is stalled until the close. */
+    private static AtomicLong countResponses(ActiveMQSession session) {
+        var core = (ClientSessionInternal) session.getCoreSession();
+        var channel = ((ActiveMQSessionContext) core.getSessionContext()).getSessionChannel();
+        var count = new AtomicLong();
+        core.getSessionFactory().getServerLocator().addIncomingInterceptor((packet, connection) -> {
+            if (packet instanceof NullResponseMessage && packet.getChannelID() == channel.getID()) {
+                count.incrementAndGet();
+            }
+            return true;
+        });
+        return count;
     }
 
     private void addStomp(TestEngine engine, GatewayClient client) throws Exception {

@@ -198,7 +198,8 @@ public final class ApplicationHistory {
             synchronized (ApplicationHistory.this) {
                 if (pending != null && !hasLostConnection) {
                     hasLostConnection = true;
-                    pending.isOverdue = timedOutIn == period || nanoTime.getAsLong() - beganAt >= RESPONSE_MAX.toNanos();
+                    pending.isOverdue =
+                            timedOutIn == period || nanoTime.getAsLong() - beganAt >= RESPONSE_MAX.toNanos();
                 }
             }
         }

@@ -8,6 +8,8 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.LazyWakeupThreadPool;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -45,12 +47,20 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
     /** How long a closed connection is remembered if its cleanup does not finish. */
     private static final Duration CLEANUP_MAX = Duration.ofMinutes(2);
 
+    /** After this many rapid replacements in a row, an ID that clients can share is taken to be shared. */
+    private static final int RAPID_REPLACEMENTS_MAX = 10;
+
+    /** A replacement is rapid if it closes a connection that is younger than this. */
+    private static final Duration RAPID_AGE = Duration.ofSeconds(10);
+
     private final ActiveMQServer server;
+    private final InstantSource clock;
     private final Map<RemotingConnection, TrackedConnection> open = new ConcurrentHashMap<>();
     private final Map<Proof, TrackedConnection> holders = new HashMap<>();
 
-    public ReconnectRegistry(ActiveMQServer server) {
+    public ReconnectRegistry(ActiveMQServer server, InstantSource clock) {
         this.server = server;
+        this.clock = clock;
     }
 
     /** Must be called after each successful login. */
@@ -81,7 +91,7 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
         if (known != null) {
             return known;
         }
-        var created = new TrackedConnection(connection, new ConnectionCleanup(server, connection));
+        var created = new TrackedConnection(connection, new ConnectionCleanup(server, connection), clock.instant());
         open.put(connection, created);
         BackgroundTasks.whenDone(created.cleanup.closed(), (closed, never) -> onClosed(created));
         created.cleanup.listenLast();
@@ -134,10 +144,28 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
         if (previous == null || previous.equals(current)) {
             return;
         }
-        current.predecessorsGone = CompletableFuture.allOf(current.predecessorsGone, previous.gone);
+        current.waitFor(previous.gone);
         if (!previous.isEnding) {
             close(previous, "its client has reconnected from " + connection.getRemoteAddress());
         }
+    }
+
+    /** Works like {@link #replacePrevious}, for an ID with which running clients could replace each other without end. */
+    synchronized void replaceUnlessShared(RemotingConnection connection, @Nullable String user, String id) {
+        var current = open.get(connection);
+        var previous = holders.get(proofOf(connection, user, id));
+        if (current != null
+                && previous != null
+                && !previous.equals(current)
+                && !previous.isEnding
+                && clock.instant().isBefore(previous.opened.plus(RAPID_AGE))) {
+            if (previous.rapidReplacements >= RAPID_REPLACEMENTS_MAX && !current.isEnding) {
+                current.waitFor(previous.predecessorsGone);
+                return;
+            }
+            current.rapidReplacements = Math.max(current.rapidReplacements, previous.rapidReplacements + 1);
+        }
+        replacePrevious(connection, user, id);
     }
 
     private Proof proofOf(RemotingConnection connection, @Nullable String user, String id) {
@@ -210,6 +238,7 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
     private static final class TrackedConnection {
         final RemotingConnection connection;
         final ConnectionCleanup cleanup;
+        final Instant opened;
         final String token = UUID.randomUUID().toString();
         final Set<Proof> proofs = new LinkedHashSet<>();
 
@@ -218,10 +247,16 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
 
         volatile CompletableFuture<Void> predecessorsGone = CompletableFuture.completedFuture(null);
         volatile boolean isEnding;
+        int rapidReplacements;
 
-        TrackedConnection(RemotingConnection connection, ConnectionCleanup cleanup) {
+        TrackedConnection(RemotingConnection connection, ConnectionCleanup cleanup, Instant opened) {
             this.connection = connection;
             this.cleanup = cleanup;
+            this.opened = opened;
+        }
+
+        void waitFor(CompletableFuture<Void> predecessorGone) {
+            predecessorsGone = CompletableFuture.allOf(predecessorsGone, predecessorGone);
         }
     }
 }

@@ -125,7 +125,12 @@ public final class ReconnectTokens {
         var text = request.getGroupFirstKey().toString().substring(PREFIX.length());
         var key = text.substring(UUID_CHARACTERS);
         request.setGroupFirstKey(key.isEmpty() ? null : SimpleString.of(key));
-        registry.replacePrevious(connection, session.getUsername(), text.substring(0, UUID_CHARACTERS));
+        var token = text.substring(0, UUID_CHARACTERS);
+        if (token.equals(request.getName().toString())) {
+            registry.replaceUnlessShared(connection, session.getUsername(), token);
+        } else {
+            registry.replacePrevious(connection, session.getUsername(), token);
+        }
         if (!registry.awaitPrevious(connection) || request.getName().isEmpty()) {
             // The client expects no response, and Artemis would log any other error.
             throw new ActiveMQQueueExistsException("the restored consumer needs no new queue");

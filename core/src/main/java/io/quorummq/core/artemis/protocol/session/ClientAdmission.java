@@ -59,7 +59,7 @@ public final class ClientAdmission {
         this.context = context;
         this.security = security;
         this.policy = policy;
-        this.reconnects = new ReconnectRegistry(server);
+        this.reconnects = new ReconnectRegistry(server, context.clock());
     }
 
     public ReconnectRegistry reconnects() {

@@ -8,6 +8,7 @@ import io.quorummq.core.thread.Futures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ final class ConnectionCleanup {
     private final ActiveMQServer server;
     private final RemotingConnection connection;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final Set<CompletableFuture<Void>> sessionEnds = ConcurrentHashMap.newKeySet();
+    private final Map<ServerSession, CompletableFuture<Void>> sessions = new ConcurrentHashMap<>();
 
     /** The executors of the sessions. Artemis keeps that of a closed session only if it has a temporary queue to delete. */
     private final Set<Executor> executors = Collections.newSetFromMap(new WeakHashMap<>());
@@ -63,8 +64,8 @@ final class ConnectionCleanup {
         var consumersClosed = new CompletableFuture<Void>();
         // The session's context completes when other shards have closed its consumers too.
         var ended = consumersClosed.thenCompose(done -> WriteCompletion.whenEnded(session.getSessionContext()));
-        sessionEnds.add(ended);
-        BackgroundTasks.whenDone(ended, (done, failure) -> sessionEnds.remove(ended));
+        sessions.put(session, ended);
+        BackgroundTasks.whenDone(ended, (done, failure) -> sessions.remove(session));
         session.addCloseable(failed -> consumersClosed.complete(null));
         if (session.isClosed()) {
             consumersClosed.complete(null);
@@ -73,7 +74,7 @@ final class ConnectionCleanup {
 
     /** Completes when the consumers and temporary queues of the {@linkplain #closed closed} connection are gone. */
     CompletableFuture<Void> whenFinished() {
-        return Futures.allOf(List.copyOf(sessionEnds))
+        return Futures.allOf(List.copyOf(sessions.values()))
                 .thenCompose(ended -> ClientConnections.afterTemporaryQueueDeletions(server, executors()))
                 .thenCompose(deleted -> afterSocketListeners());
     }

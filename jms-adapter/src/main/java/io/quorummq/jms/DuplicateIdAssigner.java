@@ -19,6 +19,9 @@ import org.apache.qpid.jms.provider.ProviderWrapper;
  * message with that id, so the broker stores it once. The application's message is not changed.
  */
 final class DuplicateIdAssigner extends ProviderWrapper<Provider> {
+    /** Tells the broker that each generated id on this connection is new. It removes those that other clients send on. */
+    static final String CONNECTION_PROPERTY = "quorummq-send-ids";
+
     private static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
 
     /** Distinguishes generated ids from those of the application. */

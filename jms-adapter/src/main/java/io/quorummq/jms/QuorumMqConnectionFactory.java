@@ -164,7 +164,9 @@ public final class QuorumMqConnectionFactory
                     JmsConnectionExtensions.AMQP_OPEN_PROPERTIES.toString(),
                     (connection, node) -> Map.of(
                             "quorummq-connection-id",
-                            ((JmsConnection) connection).getId().toString()));
+                            ((JmsConnection) connection).getId().toString(),
+                            DuplicateIdAssigner.CONNECTION_PROPERTY,
+                            true));
             return factory;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Invalid connection URI " + parsed + "?...: " + e.getMessage(), e);

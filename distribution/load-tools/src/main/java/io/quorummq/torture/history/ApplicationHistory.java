@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class ApplicationHistory {
     /**
      * A send that has waited this long when its connection ends may have met a client's timeout, or the default deadline
-     * of a stopping node. Its outcome is then unknown, as in a crash.
+     * of a stopping node. Its outcome is then unknown, as in a crash. That deadline is 3 s, and a node may still read a
+     * send just after it has begun.
      */
-    static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
+    static final Duration RESPONSE_MAX = Duration.ofMillis(2_800);
 
     /** Just below the Artemis client's call timeout, after which it drops its connection, even one that is new by then. */
     static final Duration CALL_MAX = Duration.ofSeconds(9);
@@ -198,7 +199,8 @@ public final class ApplicationHistory {
             synchronized (ApplicationHistory.this) {
                 if (pending != null && !hasLostConnection) {
                     hasLostConnection = true;
-                    pending.isOverdue = timedOutIn == period || nanoTime.getAsLong() - beganAt >= RESPONSE_MAX.toNanos();
+                    pending.isOverdue =
+                            timedOutIn == period || nanoTime.getAsLong() - beganAt >= RESPONSE_MAX.toNanos();
                 }
             }
         }

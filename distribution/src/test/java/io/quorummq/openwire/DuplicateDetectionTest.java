@@ -49,8 +49,7 @@ final class DuplicateDetectionTest {
         cmq = CmqClient.blocking(
                 URI.create("http://127.0.0.1:" + node.port(Port.CMQ)), TestNode.CREDENTIAL, node, new Random(1));
         connection = ClassicClient.at("failover:(tcp://127.0.0.1:" + node.port(Port.CORE)
-                        + ")?useExponentialBackOff=false&jms.redeliveryPolicy.maximumRedeliveries=0"
-                        + "&jms.redeliveryPolicy.preDispatchCheck=false")
+                        + ")?useExponentialBackOff=false&jms.redeliveryPolicy.maximumRedeliveries=0")
                 .createConnection(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey());
         connection.start();
     }

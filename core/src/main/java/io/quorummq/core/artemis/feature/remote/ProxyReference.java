@@ -31,7 +31,7 @@ final class ProxyReference extends MessageReferenceImpl {
         // The consumer counts this delivery again, and a browser never counts one.
         setDeliveryCount(source.feed().isBrowser() ? frame.count() : frame.count() - 1);
         if (frame.isFlagged()) {
-            RedeliveredFlag.set(this);
+            RedeliveredFlag.set(this, origin.messageId());
         }
         if (frame.needsNewId()) {
             OpenWireDuplicateBypass.requireNewId(this);

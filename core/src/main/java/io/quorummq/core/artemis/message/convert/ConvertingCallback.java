@@ -68,11 +68,7 @@ public final class ConvertingCallback implements SessionCallback {
             });
             return 0;
         }
-        return deliver(ref, stored, consumer, shownCount(ref, consumer, deliveryCount));
-    }
-
-    private static int shownCount(MessageReference ref, ServerConsumer consumer, int deliveryCount) {
-        return deliveryCount == 1 && RedeliveredFlag.isSet(ref) && !consumer.isBrowseOnly() ? 2 : deliveryCount;
+        return deliver(ref, stored, consumer, RedeliveredFlag.shownCount(ref, consumer, deliveryCount));
     }
 
     private int deliver(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
@@ -83,10 +79,12 @@ public final class ConvertingCallback implements SessionCallback {
         var isOpenWire = WireFormat.of(consumer) == WireFormat.OPENWIRE;
         MessageReference shown;
         try {
+            var converted = form.of(stored, consumer);
+            if (isOpenWire && deliveryCount > ref.getDeliveryCount()) {
+                converted = OpenWireDeliveryConverter.exemptFromRedeliveryLimit(stored, converted);
+            }
             shown = duplicates.forDelivery(
-                    RedeliveredReference.showing(ref, stored, form.of(stored, consumer), deliveryCount),
-                    consumer,
-                    session);
+                    RedeliveredReference.showing(ref, stored, converted, deliveryCount), consumer, session);
             if (isOpenWire) {
                 OpenWireDispatcher.requireEncodable(shown, consumer, session);
             }
@@ -118,7 +116,7 @@ public final class ConvertingCallback implements SessionCallback {
                 convertedReference(ref, stored, DeliveryModes.head(head)),
                 consumer,
                 bodySize,
-                shownCount(ref, consumer, deliveryCount));
+                RedeliveredFlag.shownCount(ref, consumer, deliveryCount));
     }
 
     @Override

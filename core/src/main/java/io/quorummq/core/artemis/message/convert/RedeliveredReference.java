@@ -32,6 +32,12 @@ public final class RedeliveredReference extends GroupFirstMessageReference {
         return converted == stored ? counted : new ConvertedMessageReference(counted, converted);
     }
 
+    /** Returns whether the reference of a delivery shows it as repeated although no earlier attempt was counted. */
+    public static boolean showsOnlyFlag(MessageReference shown) {
+        var counted = shown instanceof ConvertedMessageReference converted ? converted.stored() : shown;
+        return counted instanceof RedeliveredReference ref && ref.count > ref.stored.getDeliveryCount();
+    }
+
     public MessageReference stored() {
         return stored;
     }

@@ -20,9 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.jms.message.JmsMessage;
+import org.apache.qpid.jms.message.JmsMessageSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that every message that an application has seen returns with the redelivered flag, and that few others do. */
 @Tag("slow")
@@ -258,6 +262,108 @@ final class RedeliveredFlagTest {
         }
         try (var engine = TestEngine.inMemory(crashed)) {
             assertThat(flags(engine, protocol, 4)).containsExactly(true, true, false, false);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, REJECTED, 0", "0, REJECTED, 1000", "1, MODIFIED_FAILED_UNDELIVERABLE, 1000"})
+    void qpidWithoutRedeliveriesReceivesFlaggedMessages(int owner, String outcome, int prefetch) throws Exception {
+        try (var shards = LinkedShards.start(home, TestEngine::inMemory, owner == 1 ? QUEUE : "other")) {
+            var near = shards.shard(0);
+            for (var protocol : Protocol.values()) {
+                send(near, protocol, 1, 10);
+                send(near, protocol, 1, LARGE);
+            }
+            hold(near, Protocol.AMQP, 4);
+            shards.shard(owner).restart();
+            await().atMost(PATIENCE).until(() -> near.server().getConnectionCount() == 0);
+
+            var factory = new JmsConnectionFactory("amqp://127.0.0.1:" + near.port()
+                    + "?jms.redeliveryPolicy.maxRedeliveries=0&jms.redeliveryPolicy.outcome=" + outcome
+                    + "&jms.prefetchPolicy.all=" + prefetch);
+            try (var context = factory.createContext(
+                    TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey(), Session.SESSION_TRANSACTED)) {
+                var consumer = context.createConsumer(context.createQueue(QUEUE));
+                for (var received = 0; received < 4; received++) {
+                    assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();
+                    context.commit();
+                }
+            }
+        }
+    }
+
+    @Test
+    void qpidApplicationRejectsAFlaggedMessageTwiceOnlyUntilItHasAcceptedOne() throws Exception {
+        try (var engine = TestEngine.inMemory(home)) {
+            send(engine, Protocol.AMQP, 3, 10);
+            hold(engine, Protocol.AMQP, 3);
+            engine.restart();
+
+            try (var connection = Protocol.AMQP.connect(engine, false)) {
+                var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+                var consumer = session.createConsumer(session.createQueue(QUEUE));
+                var flags = new ArrayList<Boolean>();
+                for (var accepts : List.of(false, false, true, false)) {
+                    var message = consumer.receive(PATIENCE.toMillis());
+                    flags.add(message.getJMSRedelivered());
+                    message.setIntProperty(
+                            JmsMessageSupport.JMS_AMQP_ACK_TYPE,
+                            accepts ? JmsMessageSupport.ACCEPTED : JmsMessageSupport.REJECTED);
+                    message.acknowledge();
+                    awaitDelivering(engine, 0);
+                }
+
+                assertThat(flags).containsExactly(true, false, true, true);
+                await().atMost(PATIENCE).until(() -> engine.gate().getMessageCount() == 0);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void firstConsumerDrainsAQueueDuringTheMemoryAlarm(Protocol protocol) throws Exception {
+        try (var engine = TestEngine.paging(home)) {
+            send(engine, protocol, 3, 10);
+            engine.alarm().measured(engine.alarm().heapBytes());
+
+            assertThat(flags(engine, protocol, 3)).containsOnly(false);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void messageWhoseListenerHasThrownIsFlagged(Protocol producer) throws Exception {
+        try (var engine = TestEngine.inMemory(home);
+                var connection = engine.amqp()) {
+            send(engine, producer, 3, 10);
+            var flags = new CopyOnWriteArrayList<Boolean>();
+            var session = connection.createSession();
+
+            session.createConsumer(session.createQueue(QUEUE)).setMessageListener(message -> {
+                flags.add(((JmsMessage) message).getFacade().isRedelivered());
+                if (flags.size() == 2) {
+                    throw new IllegalStateException("the application has failed");
+                }
+            });
+
+            await().atMost(PATIENCE).until(() -> flags.size() == 4);
+            assertThat(flags).containsExactlyInAnyOrder(false, false, false, true);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Session.SESSION_TRANSACTED, Session.CLIENT_ACKNOWLEDGE})
+    void prefetchedMessagesThatQpidReleasesAreNotFlagged(int mode) throws Exception {
+        try (var engine = TestEngine.inMemory(home)) {
+            send(engine, Protocol.AMQP, 3, 10);
+            try (var connection = engine.amqp();
+                    var session = connection.createSession(mode);
+                    var consumer = session.createConsumer(session.createQueue(QUEUE))) {
+                assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();
+                awaitDelivering(engine, 3);
+            }
+
+            assertThat(flags(engine, Protocol.CORE, 3)).containsExactlyInAnyOrder(true, false, false);
         }
     }
 

@@ -10,13 +10,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /** A TCP proxy that looks to its clients like another node, which can lose its responses and then fail for good. */
-public final class LossyProxy implements AutoCloseable {
+final class LossyProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    private final List<Socket> abandoned = new CopyOnWriteArrayList<>();
     private volatile boolean dropsResponses;
 
-    public LossyProxy(int targetPort) throws IOException {
+    LossyProxy(int targetPort) throws IOException {
         start(() -> {
             while (true) {
                 var client = server.accept();
@@ -30,33 +29,13 @@ public final class LossyProxy implements AutoCloseable {
     }
 
     /** Returns the host and port for clients. */
-    public String at() {
+    String at() {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
     /** From now on, requests still reach the target, but the clients get no response. */
     void dropResponses() {
         dropsResponses = true;
-    }
-
-    public int port() {
-        return server.getLocalPort();
-    }
-
-    /** Returns the number of connections so far. */
-    public int accepted() {
-        return sockets.size() / 2;
-    }
-
-    /** Closes only the clients' side of the current connections. The target gets no sign of that. */
-    public void dropClients() throws IOException {
-        var current = List.copyOf(sockets);
-        abandoned.addAll(current);
-        for (var socket : current) {
-            if (socket.getLocalPort() == port()) {
-                socket.close();
-            }
-        }
     }
 
     /** Closes all connections and refuses new ones. */
@@ -72,18 +51,14 @@ public final class LossyProxy implements AutoCloseable {
         fail();
     }
 
-    private void copy(Socket from, Socket to, BooleanSupplier drop) throws IOException {
-        try {
+    private static void copy(Socket from, Socket to, BooleanSupplier drop) throws IOException {
+        try (to) {
             var buffer = new byte[8192];
             int length;
             while ((length = from.getInputStream().read(buffer)) >= 0) {
                 if (!drop.getAsBoolean()) {
                     to.getOutputStream().write(buffer, 0, length);
                 }
-            }
-        } finally {
-            if (!abandoned.contains(to)) {
-                to.close();
             }
         }
     }

@@ -7,20 +7,17 @@ import org.apache.qpid.jms.provider.Provider;
 
 /**
  * The Qpid JMS connection factory behind {@link QuorumMqConnectionFactory}. It adds a {@link RecoveryTimeout} to each
- * connection, so that reconnecting after a failover cannot hang forever, and a {@link DuplicateIdAssigner}.
+ * connection, so that reconnecting after a failover cannot hang forever.
  */
 final class QpidFactory extends JmsConnectionFactory {
     private static final long serialVersionUID = 1L;
 
-    private final boolean idempotentSends;
-
-    QpidFactory(QuorumMqUri uri) {
-        super(uri.toQpid());
-        idempotentSends = uri.idempotentSends();
+    QpidFactory(String uri) {
+        super(uri);
     }
 
     @Override
     protected Provider createProvider(URI uri) throws Exception {
-        return new DuplicateIdAssigner(new RecoveryTimeout(super.createProvider(uri)), idempotentSends);
+        return new RecoveryTimeout(super.createProvider(uri));
     }
 }

@@ -6,9 +6,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Counts the requests in progress, so that a stopping node can wait until there are none. */
 public final class InFlightRequests {
-    /** Replaces the count when the wait is over. Later requests leave it negative. */
-    private static final int ENDED = Integer.MIN_VALUE / 2;
-
     private final AtomicInteger requests = new AtomicInteger();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile boolean draining;
@@ -20,7 +17,7 @@ public final class InFlightRequests {
 
     /** Records that the response to a request has been sent, or that the client no longer waits for it. */
     public void requestFinished() {
-        if (requests.decrementAndGet() == 0 && draining && requests.compareAndSet(0, ENDED)) {
+        if (requests.decrementAndGet() == 0 && draining) {
             drained.complete(null);
         }
     }
@@ -30,18 +27,9 @@ public final class InFlightRequests {
         return draining;
     }
 
-    /** Returns whether the node no longer waits for requests, so that none may be executed. */
-    boolean hasEnded() {
-        return requests.get() < 0;
-    }
-
-    void end() {
-        requests.set(ENDED);
-    }
-
     CompletableFuture<Void> drain() {
         draining = true;
-        if (requests.compareAndSet(0, ENDED)) {
+        if (requests.get() == 0) {
             drained.complete(null);
         }
         return drained;

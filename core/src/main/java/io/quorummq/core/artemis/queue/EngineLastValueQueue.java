@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.queue.balance.BalancedQueue;
@@ -9,8 +8,6 @@ import io.quorummq.core.artemis.queue.balance.MessageLedger;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.Origin;
-import io.quorummq.core.artemis.queue.seen.SeenEngine;
-import io.quorummq.core.artemis.queue.seen.SeenMessages;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
@@ -34,12 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Extends Artemis' last-value queue with the operator's pause, a quarantine, safe moves and linear-time selectors. */
 final class EngineLastValueQueue extends LastValueQueue
-        implements PausableQueue, QuarantiningQueue, DeliveryPermit.Source, BalancedQueue, ReadAheadOverhead {
+        implements PausableQueue, QuarantiningQueue, BalancedQueue, ReadAheadOverhead {
     private final Quarantine quarantine;
     private final MoveGuard moves;
     private final ActiveMQServer server;
     private final MessageLedger ledger;
-    private final SeenMessages seen;
     private final boolean isPausedByEngine;
     private volatile boolean isPausedByOperator;
 
@@ -67,7 +63,6 @@ final class EngineLastValueQueue extends LastValueQueue
         this.moves = new MoveGuard(this, server, InstantSource.system());
         this.quarantine = new Quarantine(this, server, context);
         this.ledger = new MessageLedger(this, context.drops());
-        this.seen = context.part(SeenEngine.class).add(this);
     }
 
     @Override
@@ -78,11 +73,6 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     public MessageLedger ledger() {
         return ledger;
-    }
-
-    @Override
-    public SeenMessages seen() {
-        return seen;
     }
 
     @Override
@@ -162,7 +152,6 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
             throws Exception {
-        seen.released(ref);
         var attempts = server.getAddressSettingsRepository()
                 .getMatch(getAddress().toString())
                 .getMaxDeliveryAttempts();
@@ -194,7 +183,6 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     public void incDelivering(MessageReference ref) {
         moves.beforeDelivery(ref);
-        seen.delivering(ref);
         super.incDelivering(ref);
     }
 
@@ -266,7 +254,6 @@ final class EngineLastValueQueue extends LastValueQueue
     public void addConsumer(Consumer consumer) throws Exception {
         FilterCorrector.applyToConsumer(consumer, this);
         super.addConsumer(consumer);
-        seen.consumerAdded(consumer);
     }
 
     @Override

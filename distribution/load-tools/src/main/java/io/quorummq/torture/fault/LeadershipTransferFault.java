@@ -27,11 +27,6 @@ final class LeadershipTransferFault implements Fault {
     }
 
     @Override
-    public boolean isSimpleFailover() {
-        return true;
-    }
-
-    @Override
     public void inject(FaultContext ground) throws Exception {
         to(FaultTargetRole.FOLLOWER.pickNode(ground), ground);
     }
@@ -48,7 +43,7 @@ final class LeadershipTransferFault implements Fault {
             }
             var term = LeaderClients.term(ground, leader);
             ground.note(leader.label() + " to " + next.label());
-            ground.markPlannedStop(shard -> shard == ground.shard());
+            ground.markDisruption();
             var outcome =
                     ground.cluster().command(leader, "cluster", "transfer", next.label(), "--shard=" + ground.shard());
             if (outcome.isSuccess()) {

@@ -7,15 +7,13 @@ public enum LoadDestinationKind {
     /** A topic with subscriptions of every kind, published to in large transactions and batches. */
     TOPIC,
     /** Both queues and the topic, as if used by independent applications. */
-    ALL,
-    /** Only the destinations of the {@link ApplicationLoad}, which otherwise runs at a low rate beside the others. */
-    APPLICATIONS;
+    ALL;
 
     public boolean hasQueues() {
-        return this == QUEUES || this == ALL;
+        return this != TOPIC;
     }
 
     boolean hasTopic() {
-        return this == TOPIC || this == ALL;
+        return this != QUEUES;
     }
 }

@@ -42,9 +42,8 @@ sealed interface Frame {
      *
      * @param count its delivery count, which only the connection's shard can tell
      * @param isRefused whether the consumer must not get it again
-     * @param isFlagged whether an application may have seen it, whatever its count
      */
-    record Released(long delivery, int count, boolean isRefused, boolean isFlagged) {}
+    record Released(long delivery, int count, boolean isRefused) {}
 
     // From the connection's shard to the owner
 
@@ -119,7 +118,6 @@ sealed interface Frame {
      *
      * @param recalls the number of recalls that the owner had seen
      * @param needsNewId whether an OpenWire client would take the message for a duplicate
-     * @param isFlagged whether an application may have seen it, whatever its count
      */
     record Deliver(
             long consumer,
@@ -127,7 +125,6 @@ sealed interface Frame {
             long delivery,
             int count,
             boolean needsNewId,
-            boolean isFlagged,
             MqttShards.Origin origin,
             EncodedMessage message)
             implements Frame {}

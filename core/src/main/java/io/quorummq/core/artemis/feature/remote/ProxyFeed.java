@@ -237,8 +237,7 @@ final class ProxyFeed {
             if (settle(ref)) {
                 var isRefused = consumer != null && ConsumerRejections.hasRejected(consumer, ref);
                 frames.computeIfAbsent(Map.entry(ref.source(), ref.outcome()), first -> new ArrayList<>())
-                        .add(new Frame.Released(
-                                ref.id().delivery(), ref.getDeliveryCount(), isRefused, context.sendsFlag(ref)));
+                        .add(new Frame.Released(ref.id().delivery(), ref.getDeliveryCount(), isRefused));
             }
         }
         frames.forEach((key, released) -> {

@@ -23,10 +23,6 @@ public final class ConvertedMessageReference extends GroupFirstMessageReference 
         this.shown = shown;
     }
 
-    MessageReference stored() {
-        return stored;
-    }
-
     @Override
     public Message getMessage() {
         var form = shown;

@@ -3,15 +3,12 @@ package io.quorummq.core.artemis.message.convert;
 
 import java.io.IOException;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
-import org.apache.qpid.proton.amqp.UnsignedInteger;
-import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 
 /**
  * A view of a large AMQP message that knows where the head ends in the file. Artemis records no such position if there is no
  * body, or if a section ends exactly with one of the pieces in which it received or copied the file. Its writer then fails and
- * removes the consumer. The view also has a header of its own.
+ * removes the consumer.
  */
 final class RescannedAmqpMessage extends AMQPLargeMessage {
     /** More than the annotations and properties of any accepted message. */
@@ -26,9 +23,8 @@ final class RescannedAmqpMessage extends AMQPLargeMessage {
                 stored.getStorageManager(),
                 stored.getLargeBody());
         setParentRef(stored);
-        var known = AMQPMessageBrokerAccessor.getRemainingBodyPosition(stored);
         try (var file = StoredBody.open(stored)) {
-            var head = ReadableBuffer.ByteBufferReader.wrap(file.readNBytes(known < 0 ? HEAD_BYTES_MAX : known));
+            var head = ReadableBuffer.ByteBufferReader.wrap(file.readNBytes(HEAD_BYTES_MAX));
             scanMessageData(head);
             lazyDecodeApplicationProperties(head);
             if (remainingBodyPosition < 0) {
@@ -37,14 +33,5 @@ final class RescannedAmqpMessage extends AMQPLargeMessage {
         }
         MessageCopier.copySections(stored, this);
         setReencoded(stored.isReencoded());
-    }
-
-    /** Puts the count, which includes this delivery, into the header. Artemis does that only for other messages. */
-    RescannedAmqpMessage withDeliveryCount(int count) {
-        if (header == null) {
-            header = new Header();
-        }
-        header.setDeliveryCount(UnsignedInteger.valueOf(count - 1));
-        return this;
     }
 }

@@ -124,7 +124,6 @@ record SessionQueueRules(
             throw usage.connection().reportToClient(tooMany);
         } finally {
             admission.tenants().release(address);
-            admission.reconnects().afterCreateDestination(session.getRemotingConnection());
         }
     }
 

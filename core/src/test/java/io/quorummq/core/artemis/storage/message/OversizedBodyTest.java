@@ -23,11 +23,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Tests that a body that is too large for a consumer is not loaded for it. The node keeps running, the message is
  * retained, and the next message is delivered.
  */
+@Isolated("takes the memory for conversions, which all engines of a process share")
 final class OversizedBodyTest {
     private static final int TOO_LARGE = (16 << 20) + 1;
     private static final String QUEUE = "uploads";

@@ -77,11 +77,20 @@ public interface FeatureLevel {
     /** The level from which a new cluster records at which level it began, and checks the issuer of OIDC providers. */
     int FOUNDING_LEVEL = 6;
 
+    /** The level at which every node understands the token that a core client returns when it reconnects. */
+    int RECONNECT_TOKENS = 6;
+
     /** The level at which nodes send the kind of an error beside its text. */
     int ERROR_KINDS = 6;
 
+    /** The level at which a stopping node asks the leaders to drain the connections that it relays. */
+    int RELAY_DRAIN = 6;
+
     /** The level at which {@code ::} is escaped in MQTT topics and client ids. */
     int MQTT_COLONS = 6;
+
+    /** The level at which shards store, and tell each other, which messages an application may have seen. */
+    int REDELIVERED_FLAG = 6;
 
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;

@@ -18,12 +18,20 @@ record CommandLineMembership(String launcher) implements Membership {
         return replicas().map(replica -> replica.path("id").asText()).toList();
     }
 
+    @Override
+    public List<String> leaders() throws IOException, InterruptedException {
+        return shards().valueStream()
+                .map(shard -> shard.path("leader").asText())
+                .toList();
+    }
+
     /** Every node has a replica of shard 0. */
     private Stream<JsonNode> replicas() throws IOException, InterruptedException {
-        return new ObjectMapper()
-                .readTree(cluster("status", "--json"))
-                .at("/shards/0/replicas")
-                .valueStream();
+        return shards().at("/0/replicas").valueStream();
+    }
+
+    private JsonNode shards() throws IOException, InterruptedException {
+        return new ObjectMapper().readTree(cluster("status", "--json")).path("shards");
     }
 
     @Override

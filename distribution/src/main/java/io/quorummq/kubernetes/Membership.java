@@ -10,6 +10,9 @@ interface Membership {
     /** Returns the ids of all nodes, including those that are joining. Throws unless every shard has a leader. */
     List<String> nodes() throws IOException, InterruptedException;
 
+    /** Returns the id of the leader of each shard. Throws unless every shard has one. */
+    List<String> leaders() throws IOException, InterruptedException;
+
     /** Throws unless every shard keeps an up-to-date majority without the node. */
     void requireCanStop(String node) throws IOException, InterruptedException;
 

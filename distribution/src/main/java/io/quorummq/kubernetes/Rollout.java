@@ -4,6 +4,8 @@ package io.quorummq.kubernetes;
 import io.quorummq.kubernetes.Workload.Phase;
 import io.quorummq.kubernetes.Workload.Pod;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.function.Consumer;
@@ -146,7 +148,12 @@ final class Rollout {
         if (outdated.isEmpty()) {
             return false;
         }
-        var pod = outdated.get(outdated.size() - 1);
+        // Leaders go last, so that a leadership does not move to a pod that has yet to restart.
+        var leaders = membership.leaders();
+        var pod = Collections.min(
+                outdated,
+                Comparator.<Pod>comparingInt(each -> Collections.frequency(leaders, each.name()))
+                        .thenComparingInt(each -> -target.ordinal(each.name())));
         // The status of a pod lags behind, and a ready node may have fallen behind in one of its shards.
         membership.requireCanStop(pod.name());
         workload.evict(pod);

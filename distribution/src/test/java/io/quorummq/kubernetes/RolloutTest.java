@@ -44,7 +44,7 @@ final class RolloutTest {
             """)
     void stepIsSafe(String name, String pods, int nodes, int replicas, int partition, String refused, String actions)
             throws Exception {
-        var cluster = new FakeCluster(pods, nodes, refused, new ArrayList<>());
+        var cluster = new FakeCluster(pods, nodes, refused, List.of("mq-0"), new ArrayList<>());
         var rollout = new Rollout(new Rollout.Target("mq", replicas, partition), cluster, cluster, line -> {});
 
         try {
@@ -58,7 +58,17 @@ final class RolloutTest {
         assertThat(String.join(", ", cluster.actions())).as(name).isEqualTo(actions == null ? "" : actions);
     }
 
-    private record FakeCluster(String pods, int size, String refused, List<String> actions)
+    @ParameterizedTest
+    @CsvSource({"rrr, mq-2, mq-1", "rRr, mq-2, mq-0", "RRr, mq-2, mq-2", "rrr, mq-2 mq-2 mq-1 mq-1 mq-0, mq-0"})
+    void leadersAreReplacedLast(String pods, String leaders, String next) throws Exception {
+        var cluster = new FakeCluster(pods, 3, "", List.of(leaders.split(" ")), new ArrayList<>());
+
+        new Rollout(new Rollout.Target("mq", 3, 0), cluster, cluster, line -> {}).step();
+
+        assertThat(cluster.actions()).containsExactly("formed", "evict " + next);
+    }
+
+    private record FakeCluster(String pods, int size, String refused, List<String> leaders, List<String> actions)
             implements Workload, Membership {
         @Override
         public State read() {

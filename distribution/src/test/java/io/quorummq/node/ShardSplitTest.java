@@ -113,7 +113,7 @@ final class ShardSplitTest {
                 .containsExactly(1);
         assertThat(filesOf(cluster, 1))
                 .filteredOn(file -> file.startsWith("cluster/"))
-                .containsExactlyInAnyOrder("cluster/configuration", "cluster/split");
+                .containsExactlyInAnyOrder("cluster/configuration", "cluster/history", "cluster/split");
         assertThat(pagedAddresses(cluster, 0)).containsExactlyInAnyOrder("globex.history", "history");
         assertThat(pagedAddresses(cluster, 1)).containsExactly("acme.history");
     }

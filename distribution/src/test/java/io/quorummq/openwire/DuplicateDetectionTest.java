@@ -216,6 +216,7 @@ final class DuplicateDetectionTest {
             for (var id : sent) {
                 var again = consumer.receive(PATIENCE);
                 assertThat(again.getJMSMessageID()).isEqualTo(id);
+                assertThat(again.getJMSRedelivered()).isTrue();
                 again.acknowledge();
             }
         }

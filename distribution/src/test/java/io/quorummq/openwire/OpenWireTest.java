@@ -4,6 +4,7 @@ package io.quorummq.openwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.jms.QuorumMqConnectionFactory;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the features used by ActiveMQ Classic applications work over OpenWire. */
 final class OpenWireTest {
@@ -234,6 +237,103 @@ final class OpenWireTest {
 
         assertThat(consumer.receive(MOMENT)).isNull();
         assertThat(drain(connection.createSession().createConsumer(out))).containsExactly("result");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"session", "connection", "socket"})
+    void receivedMessagesAreFlaggedAndPrefetchedOnesAreNot(String closed) throws Exception {
+        var session = connection.createSession();
+        var queue = session.createQueue(name("flagged"));
+        send(queue, "a", "b", "c");
+        var other = NODE.classic("");
+        var holding = other.createSession(Session.CLIENT_ACKNOWLEDGE);
+        var held = holding.createConsumer(queue);
+        assertThat(text(held.receive(PATIENCE))).isEqualTo("a");
+        assertThat(text(held.receive(PATIENCE))).isEqualTo("b");
+
+        if (closed.equals("socket")) {
+            assertThat(text(held.receive(PATIENCE))).isEqualTo("c");
+            var classic = JmsNamespaceProxy.of(other);
+            ((Transport) classic.getClass().getMethod("getTransport").invoke(classic)).stop();
+        } else {
+            if (closed.equals("session")) {
+                holding.close();
+            }
+            other.close();
+        }
+
+        var consumer = session.createConsumer(queue);
+        for (var received = 0; received < 3; received++) {
+            var message = consumer.receive(PATIENCE);
+            assertThat(message.getJMSRedelivered())
+                    .as(text(message))
+                    .isEqualTo(closed.equals("socket") || !text(message).equals("c"));
+        }
+    }
+
+    @Test
+    void flagAloneDoesNotExceedTheRedeliveryLimitOfTheClient() throws Exception {
+        var queue = connection.createSession().createQueue(name("limited"));
+        var bodies = List.of("b", "c".repeat(300_000));
+        send(queue, "attempted", bodies.get(0), bodies.get(1));
+        try (var holding = connection.createSession(Session.CLIENT_ACKNOWLEDGE)) {
+            var held = holding.createConsumer(queue);
+            for (var received = 0; received < 3; received++) {
+                assertThat(held.receive(PATIENCE)).isNotNull();
+            }
+        }
+        try (var session = connection.createSession()) {
+            assertThat(text(session.createConsumer(queue).receive(PATIENCE))).isEqualTo("attempted");
+        }
+
+        try (var limited = NODE.classic("jms.redeliveryPolicy.maximumRedeliveries=0")) {
+            var session = limited.createSession(Session.SESSION_TRANSACTED);
+            var consumer = session.createConsumer(queue);
+            for (var body : bodies) {
+                var message = consumer.receive(PATIENCE);
+                assertThat(text(message)).isEqualTo(body);
+                assertThat(message.getJMSRedelivered()).isTrue();
+                session.commit();
+            }
+        }
+    }
+
+    @Test
+    void idempotentSendOfTheAdapterKeepsItsIdAndCanBeSentBackByEachLibrary() throws Exception {
+        var name = name("retried");
+        var login = SharedOpenWireNode.CREDENTIAL;
+        var url = "quorummq://127.0.0.1:" + NODE.port()
+                + "?idempotentSends=true&amqp.idleTimeout=120000&jms.connectTimeout=120000";
+        try (var adapter = new QuorumMqConnectionFactory(url).createContext(login.secretId(), login.secretKey());
+                var core = NODE.core();
+                var amqp = NODE.amqp()) {
+            for (var library : List.of(core, amqp, connection)) {
+                adapter.createProducer().send(adapter.createQueue(name), "a");
+                try (var session = library.createSession()) {
+                    var consumer = session.createConsumer(session.createQueue(name));
+                    var received = consumer.receive(PATIENCE);
+                    assertThat(received.propertyExists("_AMQ_DUPL_ID")).isEqualTo(library != connection);
+
+                    session.createProducer(session.createQueue(name)).send(received);
+
+                    assertThat(text(consumer.receive(PATIENCE))).isEqualTo("a");
+                }
+            }
+        }
+    }
+
+    /** The first delivery of a queue waits for a journal record. */
+    @Test
+    void firstPullFromAQueueFindsItsMessage() throws Exception {
+        try (var pulling = NODE.classic("jms.prefetchPolicy.all=0")) {
+            var session = pulling.createSession();
+            for (var round = 0; round < 5; round++) {
+                var queue = session.createQueue(name("pulled"));
+                send(queue, "a");
+
+                assertThat(text(session.createConsumer(queue).receiveNoWait())).isEqualTo("a");
+            }
+        }
     }
 
     @Test

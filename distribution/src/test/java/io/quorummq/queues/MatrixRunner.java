@@ -88,7 +88,12 @@ final class MatrixRunner {
         } else {
             var received = MatrixDelivery.all(clients, cell.origin(), cell.queue(), left.size());
             findings.compare(cell.toString(), left, received);
-            findings.compareAttempts(cell.toString(), received, cell.state()::attemptsMax);
+            // JMS shows the redelivered flag as a second delivery.
+            var shownMin = cell.state() == MessageState.FETCHED_AHEAD && cell.origin() != QueueOrigin.CMQ ? 2 : 1;
+            findings.compareAttempts(
+                    cell.toString(),
+                    received,
+                    index -> Math.max(shownMin, cell.state().attemptsMax(index)));
         }
         if (cell.action().hasDeadLetters()) {
             var dead = cell.action().effect().expectedDeadLetters(cell.state(), cell.sent());

@@ -124,6 +124,20 @@ final class StompTest {
         assertThat(drain(queue)).containsExactly("a", "b", "c");
     }
 
+    @Test
+    void unacknowledgedMessagesAreFlaggedAfterUnsubscribing() throws Exception {
+        var client = connect(Port.CORE, user, "1.2");
+        client.confirm("SUBSCRIBE id:1 ack:client " + queue);
+        client.send(queue, "a", "b");
+        assertThat(client.receive(2))
+                .allSatisfy(message -> assertThat(message.getHeaders()).containsEntry("redelivered", "false"));
+
+        client.confirm("UNSUBSCRIBE id:1");
+
+        assertThat(subscribed(queue).receive(2))
+                .allSatisfy(message -> assertThat(message.getHeaders()).containsEntry("redelivered", "true"));
+    }
+
     /** Runs with and without {@code rewindSeconds}, which causes the messages to be paged. */
     @ParameterizedTest
     @ValueSource(ints = {0, 600})

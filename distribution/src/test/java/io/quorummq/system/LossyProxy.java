@@ -10,12 +10,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /** A TCP proxy that looks to its clients like another node, which can lose its responses and then fail for good. */
-final class LossyProxy implements AutoCloseable {
+public final class LossyProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final List<Socket> abandoned = new CopyOnWriteArrayList<>();
     private volatile boolean dropsResponses;
 
-    LossyProxy(int targetPort) throws IOException {
+    public LossyProxy(int targetPort) throws IOException {
         start(() -> {
             while (true) {
                 var client = server.accept();
@@ -29,13 +30,33 @@ final class LossyProxy implements AutoCloseable {
     }
 
     /** Returns the host and port for clients. */
-    String at() {
+    public String at() {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
     /** From now on, requests still reach the target, but the clients get no response. */
     void dropResponses() {
         dropsResponses = true;
+    }
+
+    public int port() {
+        return server.getLocalPort();
+    }
+
+    /** Returns the number of connections so far. */
+    public int accepted() {
+        return sockets.size() / 2;
+    }
+
+    /** Closes only the clients' side of the current connections. The target gets no sign of that. */
+    public void dropClients() throws IOException {
+        var current = List.copyOf(sockets);
+        abandoned.addAll(current);
+        for (var socket : current) {
+            if (socket.getLocalPort() == port()) {
+                socket.close();
+            }
+        }
     }
 
     /** Closes all connections and refuses new ones. */
@@ -51,14 +72,18 @@ final class LossyProxy implements AutoCloseable {
         fail();
     }
 
-    private static void copy(Socket from, Socket to, BooleanSupplier drop) throws IOException {
-        try (to) {
+    private void copy(Socket from, Socket to, BooleanSupplier drop) throws IOException {
+        try {
             var buffer = new byte[8192];
             int length;
             while ((length = from.getInputStream().read(buffer)) >= 0) {
                 if (!drop.getAsBoolean()) {
                     to.getOutputStream().write(buffer, 0, length);
                 }
+            }
+        } finally {
+            if (!abandoned.contains(to)) {
+                to.close();
             }
         }
     }

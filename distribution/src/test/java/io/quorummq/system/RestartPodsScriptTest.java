@@ -28,7 +28,9 @@ final class RestartPodsScriptTest {
             [ "$1 $2" = '--namespace mq' ] || exit 1
             shift 4
             case $1 in
-                exec) read -r since <"$2.ready"; [ "$now" -ge "$since" ] || [ -e "$2.evicted-at-$now" ] ;;
+                exec)
+                    if [ "$7" = leader ]; then [ -e "$2.leader" ]; exit; fi
+                    read -r since <"$2.ready"; [ "$now" -ge "$since" ] || [ -e "$2.evicted-at-$now" ] ;;
                 get)
                     if [ "$2" = statefulset ]; then ls ./*.ready | grep -c ready
                     elif [ -e "$3.evicted" ] && [ ! -e "$3.evicted-at-$now" ]; then echo new; else echo old; fi ;;
@@ -85,6 +87,15 @@ final class RestartPodsScriptTest {
         assertThat(run("mq").exitCode()).isZero();
 
         assertThat(evictions()).containsExactly("quorummq-2", "quorummq-1", "quorummq-0");
+    }
+
+    @Test
+    void leaderIsRestartedLast() throws Exception {
+        Files.createFile(directory.resolve("quorummq-2.leader"));
+
+        assertThat(run("mq").exitCode()).isZero();
+
+        assertThat(evictions()).containsExactly("quorummq-1", "quorummq-0", "quorummq-2");
     }
 
     @Test

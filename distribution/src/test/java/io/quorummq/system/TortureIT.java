@@ -11,6 +11,7 @@ import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.testing.TestSeed;
 import io.quorummq.torture.fault.Fault;
 import io.quorummq.torture.fault.FaultCatalog;
+import io.quorummq.torture.history.ClientLibrary;
 import io.quorummq.torture.standby.StandbyFault;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -154,6 +155,12 @@ final class TortureIT {
             assertThat(outcome.out())
                     .containsPattern("[1-9]\\d* messages confirmed")
                     .contains("all guarantees held");
+            return;
+        }
+        for (var library : ClientLibrary.values()) {
+            assertThat(outcome.out()).containsPattern("\\| all \\| " + library + " \\| [1-9]");
+        }
+        if (run.options().contains("--load=applications")) {
             return;
         }
         assertThat(outcome.out())

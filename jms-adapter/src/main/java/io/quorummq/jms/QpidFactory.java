@@ -7,17 +7,20 @@ import org.apache.qpid.jms.provider.Provider;
 
 /**
  * The Qpid JMS connection factory behind {@link QuorumMqConnectionFactory}. It adds a {@link RecoveryTimeout} to each
- * connection, so that reconnecting after a failover cannot hang forever.
+ * connection, so that reconnecting after a failover cannot hang forever, and a {@link DuplicateIdAssigner}.
  */
 final class QpidFactory extends JmsConnectionFactory {
     private static final long serialVersionUID = 1L;
 
-    QpidFactory(String uri) {
-        super(uri);
+    private final boolean idempotentSends;
+
+    QpidFactory(QuorumMqUri uri) {
+        super(uri.toQpid());
+        idempotentSends = uri.idempotentSends();
     }
 
     @Override
     protected Provider createProvider(URI uri) throws Exception {
-        return new RecoveryTimeout(super.createProvider(uri));
+        return new DuplicateIdAssigner(new RecoveryTimeout(super.createProvider(uri)), idempotentSends);
     }
 }

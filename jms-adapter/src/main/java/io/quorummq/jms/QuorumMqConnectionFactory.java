@@ -13,9 +13,12 @@ import jakarta.jms.TopicConnectionFactory;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
+import java.util.Map;
 import javax.naming.Reference;
 import javax.naming.Referenceable;
 import javax.naming.StringRefAddr;
+import org.apache.qpid.jms.JmsConnection;
+import org.apache.qpid.jms.JmsConnectionExtensions;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * The default port is 5672, or 5671 with TLS. The options are those of Qpid JMS, which implements the connection over
  * AMQP 1.0, and begin with {@code jms.}, {@code amqp.}, {@code transport.} or {@code failover.}. The secretId is the
  * user name and the secretKey is the password.
+ *
+ * <p>With the adapter's own option {@code idempotentSends=true}, a send that is repeated automatically after a lost
+ * connection is stored once. Each call of {@code send} still stores a message.
  *
  * <p>A new connection does not connect until it is first used, because its client id may be set until then; with
  * {@code jms.awaitClientID=false} the factory connects immediately. The initial connection fails after thirty rounds of
@@ -146,13 +152,21 @@ public final class QuorumMqConnectionFactory
     private JmsConnectionFactory qpid() {
         var parsed = QuorumMqUri.parse(uri);
         try {
-            var factory = new QpidFactory(parsed.toQpid());
+            var factory = new QpidFactory(parsed);
             if (secretId != null) {
                 factory.setUsername(secretId);
             }
             if (secretKey != null) {
                 factory.setPassword(secretKey);
             }
+            // With this ID, the broker lets a reconnecting client replace a connection that still holds its client id.
+            factory.setExtension(
+                    JmsConnectionExtensions.AMQP_OPEN_PROPERTIES.toString(),
+                    (connection, node) -> Map.of(
+                            "quorummq-connection-id",
+                            ((JmsConnection) connection).getId().toString(),
+                            DuplicateIdAssigner.CONNECTION_PROPERTY,
+                            true));
             return factory;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Invalid connection URI " + parsed + "?...: " + e.getMessage(), e);

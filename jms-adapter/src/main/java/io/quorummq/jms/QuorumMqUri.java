@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
  * {@code quorummqs://} for TLS.
  *
  * <p>The options are those of Qpid JMS and begin with {@code jms.}, {@code amqp.}, {@code transport.} or
- * {@code failover.}. The {@code amqp.} and {@code transport.} options apply to every host.
+ * {@code failover.}. The {@code amqp.} and {@code transport.} options apply to every host. The adapter's only own
+ * option is {@code idempotentSends}.
  */
 record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options) {
     private static final String PLAIN = "quorummq://";
@@ -24,6 +25,7 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
     private static final int TLS_PORT = 5671;
     private static final String FORM =
             "expected quorummq://host1:port,host2:port?option=value&... (quorummqs:// for TLS)";
+    private static final String IDEMPOTENT_SENDS = "idempotentSends";
     private static final List<String> OPTIONS = List.of("jms.", "amqp.", "transport.", "failover.");
     private static final List<String> HOST_OPTIONS = List.of("amqp.", "transport.");
 
@@ -62,12 +64,17 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
         return new QuorumMqUri(tls, hosts(uri, authority, tls ? TLS_PORT : PLAIN_PORT), options(uri, query));
     }
 
+    boolean idempotentSends() {
+        return Boolean.parseBoolean(options.get(IDEMPOTENT_SENDS));
+    }
+
     /** Returns the equivalent Qpid JMS failover URI. */
     String toQpid() {
         var scheme = tls ? "amqps://" : "amqp://";
         var merged = new LinkedHashMap<String, String>();
         new TreeMap<>(DEFAULTS).forEach(merged::put);
         options.forEach((name, value) -> merged.put(forQpid(name), value));
+        merged.remove(IDEMPOTENT_SENDS);
         return "failover:("
                 + hosts.stream().map(scheme::concat).collect(Collectors.joining(","))
                 + ")?"
@@ -122,12 +129,16 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
         for (var part : query.isEmpty() ? new String[0] : query.split("&", -1)) {
             var equals = part.indexOf('=');
             var name = equals < 0 ? part : part.substring(0, equals);
-            if (equals < 0 || OPTIONS.stream().noneMatch(name::startsWith)) {
+            if (name.equals(IDEMPOTENT_SENDS)) {
+                if (!List.of("true", "false").contains(part.substring(equals + 1))) {
+                    throw refused(uri, part + ", allowed: true or false");
+                }
+            } else if (equals < 0 || OPTIONS.stream().noneMatch(name::startsWith)) {
                 throw refused(
                         uri,
                         "option \"" + name
                                 + "\" must have the form name=value, with a name that begins with jms., amqp.,"
-                                + " transport. or failover.");
+                                + " transport. or failover., or is " + IDEMPOTENT_SENDS);
             }
             if (options.put(name, part.substring(equals + 1)) != null) {
                 throw refused(uri, "option \"" + name + "\" appears twice");

@@ -19,6 +19,7 @@ final class CuttingProxy implements AutoCloseable {
 
     private final ServerSocket entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> ends = new CopyOnWriteArrayList<>();
+    private final List<Socket> unanswered = new CopyOnWriteArrayList<>();
     private final AtomicBoolean cutsAtDeclare = new AtomicBoolean();
     private final CountDownLatch secondCut = new CountDownLatch(1);
 
@@ -37,13 +38,18 @@ final class CuttingProxy implements AutoCloseable {
         secondCut.await();
     }
 
+    /** Discards everything that the broker sends on the current connections from now on. */
+    void dropResponses() {
+        unanswered.addAll(ends);
+    }
+
     private void accept(int target) throws IOException {
         while (true) {
             var client = entrance.accept();
             var broker = new Socket(InetAddress.getLoopbackAddress(), target);
             ends.addAll(List.of(client, broker));
             inBackground(() -> carry(client, broker));
-            inBackground(() -> broker.getInputStream().transferTo(client.getOutputStream()));
+            inBackground(() -> respond(broker, client));
         }
     }
 
@@ -59,7 +65,16 @@ final class CuttingProxy implements AutoCloseable {
         }
     }
 
-    private void cut() throws IOException {
+    private void respond(Socket broker, Socket client) throws IOException {
+        var bytes = new byte[64 << 10];
+        for (int count; (count = broker.getInputStream().read(bytes)) > 0; ) {
+            if (!unanswered.contains(client)) {
+                client.getOutputStream().write(bytes, 0, count);
+            }
+        }
+    }
+
+    void cut() throws IOException {
         for (var end : ends) {
             end.close();
         }

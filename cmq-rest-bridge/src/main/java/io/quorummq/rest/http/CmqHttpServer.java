@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,8 +166,13 @@ public final class CmqHttpServer implements AutoCloseable {
      */
     @Override
     public void close() {
+        close(RequestRouter.DRAIN_MAX);
+    }
+
+    /** Works like {@link #close()}, but waits at most the given time. */
+    public void close(Duration drainTimeout) {
         connectors.forEach(CmqConnector::close);
-        requests.close();
+        requests.close(drainTimeout);
         try {
             server.stop();
         } catch (Exception e) {

@@ -29,6 +29,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,6 +95,7 @@ final class ActionExecutor {
         private final BiConsumer<CompletableFuture<?>, Duration> waits;
         private final CompletableFuture<Reply> reply = new CompletableFuture<>();
         private final Set<String> usedParameters = ConcurrentHashMap.newKeySet(1);
+        private final AtomicBoolean isInGate = new AtomicBoolean();
         private @Nullable Action action;
 
         /** Whether the request's queue or move is on another shard, which executes and audits the request. */
@@ -111,6 +113,12 @@ final class ActionExecutor {
                         ? actions.namedByShard(request.action())
                         : actions.named(request.action());
                 action = named;
+                if (!named.isReadOnly()) {
+                    if (!broker.requests().tryEnter()) {
+                        return CompletableFuture.failedFuture(noActiveBroker());
+                    }
+                    isInGate.set(true);
+                }
                 var params =
                         named.isAudited() ? request.params().reportingReadsTo(usedParameters::add) : request.params();
                 var asked = params.text("tenant").map(TenantName::new);
@@ -178,6 +186,20 @@ final class ActionExecutor {
         }
 
         private void end(@Nullable Reply performed, @Nullable Throwable failure) {
+            try {
+                respond(performed, failure);
+            } finally {
+                leaveGate();
+            }
+        }
+
+        private void leaveGate() {
+            if (isInGate.getAndSet(false)) {
+                broker.requests().leave();
+            }
+        }
+
+        private void respond(@Nullable Reply performed, @Nullable Throwable failure) {
             var cause = unwrapped(failure);
             if (cause instanceof MisroutedException misrouted) {
                 reply.completeExceptionally(new NotForwardedException(String.valueOf(misrouted.getMessage())));
@@ -255,6 +277,7 @@ final class ActionExecutor {
 
         @Override
         public void registerWait(CompletableFuture<?> work, Duration atMost) {
+            leaveGate(); // A stopping broker ends a long poll instead of waiting for it.
             waits.accept(work, atMost);
         }
     }

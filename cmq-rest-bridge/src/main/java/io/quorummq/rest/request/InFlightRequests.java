@@ -6,6 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Counts the requests in progress, so that a stopping node can wait until there are none. */
 public final class InFlightRequests {
+    /** Replaces the count when the wait is over. Later requests leave it negative. */
+    private static final int ENDED = Integer.MIN_VALUE / 2;
+
     private final AtomicInteger requests = new AtomicInteger();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile boolean draining;
@@ -17,7 +20,7 @@ public final class InFlightRequests {
 
     /** Records that the response to a request has been sent, or that the client no longer waits for it. */
     public void requestFinished() {
-        if (requests.decrementAndGet() == 0 && draining) {
+        if (requests.decrementAndGet() == 0 && draining && requests.compareAndSet(0, ENDED)) {
             drained.complete(null);
         }
     }
@@ -27,9 +30,18 @@ public final class InFlightRequests {
         return draining;
     }
 
+    /** Returns whether the node no longer waits for requests, so that none may be executed. */
+    boolean hasEnded() {
+        return requests.get() < 0;
+    }
+
+    void end() {
+        requests.set(ENDED);
+    }
+
     CompletableFuture<Void> drain() {
         draining = true;
-        if (requests.get() == 0) {
+        if (requests.compareAndSet(0, ENDED)) {
             drained.complete(null);
         }
         return drained;

@@ -4,6 +4,7 @@ package io.quorummq.rest.request;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.FailedLoginPacer;
 import io.quorummq.core.queue.CmqQueueService;
@@ -36,8 +37,11 @@ import org.slf4j.LoggerFactory;
  * while waiting for a response.
  */
 public final class RequestRouter implements AutoCloseable {
+    /** How long {@link #close()} waits for requests. */
+    public static final Duration DRAIN_MAX = Duration.ofSeconds(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(RequestRouter.class);
-    private static final long DRAIN_SECONDS_MAX = 10;
+
     private static final int THREADS = 4;
 
     private final RequestSettings settings;
@@ -146,6 +150,12 @@ public final class RequestRouter implements AutoCloseable {
         try {
             var request = check.get();
             var action = actions.named(request.action());
+            if (inFlight.hasEnded()) {
+                // The connection could close before the response.
+                throw CmqError.INTERNAL_ERROR
+                        .naming("this node is stopping, nothing was done")
+                        .withKind(ErrorKind.UNAVAILABLE);
+            }
             return dispatcher
                     .dispatch(action, request, connection)
                     .handle((answer, failure) -> {
@@ -233,19 +243,25 @@ public final class RequestRouter implements AutoCloseable {
     /** Responds to waiting receives with "no message", and waits up to ten seconds for other requests to finish. */
     @Override
     public void close() {
+        close(DRAIN_MAX);
+    }
+
+    /** Works like {@link #close()}, but waits at most the given time. */
+    public void close(Duration drainTimeout) {
         var drained = inFlight.drain();
         longPolls.cancelAll();
         shards.cancelWaits();
         try {
-            drained.get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+            drained.get(drainTimeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException unfinished) {
-            LOG.warn("Stopping although some requests are still unfinished after {} s", DRAIN_SECONDS_MAX);
+            LOG.warn("Stopping although some requests are still unfinished after {} ms", drainTimeout.toMillis());
         } catch (ExecutionException impossible) {
             throw new IllegalStateException(
                     "Unexpected failure while draining requests at shutdown; this is an internal error", impossible);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        inFlight.end();
         threads.shutdownNow();
     }
 }

@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TcpConnection extends AbstractConnection implements Connection.UpgradeTo {
     private static final int HEAD_BYTES = 6;
+    private static final int LINGER_MILLIS = 500;
     private static final int LOGIN_BYTES_MAX = 4096;
     private static final int HELD_BYTES_MAX = 4 << 20;
 
@@ -51,6 +54,8 @@ public final class TcpConnection extends AbstractConnection implements Connectio
     private final AtomicLong reserved = new AtomicLong();
     private final AtomicInteger unanswered = new AtomicInteger();
     private final AtomicBoolean isPaused = new AtomicBoolean();
+    private final AtomicBoolean isEnding = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private ByteBuffer input = BufferUtil.allocate(8192);
     private @Nullable ByteBuffer frame;
 
@@ -166,29 +171,27 @@ public final class TcpConnection extends AbstractConnection implements Connectio
         return ByteBuffer.allocate(length);
     }
 
-    private void perform(ByteBuffer request) throws IOException {
+    private void perform(ByteBuffer request) {
+        // Counted before the check, so that a stop cannot end the output while the request executes.
+        inFlight.requestStarted();
+        unanswered.incrementAndGet();
         if (inFlight.isDraining()) {
             // Drop the request without a response, so that the client retries it on another node. In-flight requests
             // receive their responses before the connection is closed.
             bounds.free.addAndGet(reserved.getAndSet(0));
-            if (unanswered.get() == 0) {
-                throw new IOException("this node is shutting down");
-            }
+            finishRequest();
             return;
         }
         var cost = request.remaining() + REQUEST_BYTES;
-        var answer = session.handleFrame(request);
+        var answer = handle(request);
         var memory = reserved.getAndSet(0);
         held.addAndGet(cost);
-        inFlight.requestStarted();
-        unanswered.incrementAndGet();
         BackgroundTasks.whenDone(answer, (message, bug) -> {
             bounds.free.addAndGet(memory);
             Runnable end = () -> {
-                var isLast = unanswered.decrementAndGet() == 0;
-                inFlight.requestFinished();
+                finishRequest();
                 release(cost);
-                if (bug != null || !session.isLoggedIn() || (isLast && inFlight.isDraining())) {
+                if (bug != null || !session.isLoggedIn()) {
                     close();
                 }
             };
@@ -202,6 +205,33 @@ public final class TcpConnection extends AbstractConnection implements Connectio
                         bug);
             }
         });
+    }
+
+    private CompletableFuture<byte[]> handle(ByteBuffer request) {
+        try {
+            return session.handleFrame(request);
+        } catch (RuntimeException | Error unreadable) {
+            finishRequest();
+            throw unreadable;
+        }
+    }
+
+    private void finishRequest() {
+        if (unanswered.decrementAndGet() == 0 && inFlight.isDraining()) {
+            endOutput();
+        }
+        inFlight.requestFinished();
+    }
+
+    /** Gives the client a moment to close first. A request to a closed socket would reset it, and discard responses. */
+    private void endOutput() {
+        if (!isEnding.getAndSet(true)) {
+            inFlight.requestStarted();
+            endPoint.shutdownOutput();
+            BackgroundTasks.whenDone(
+                    closed.completeOnTimeout(null, LINGER_MILLIS, TimeUnit.MILLISECONDS),
+                    (done, failure) -> inFlight.requestFinished());
+        }
     }
 
     private void send(byte[] message, Runnable whenGone) {
@@ -239,6 +269,7 @@ public final class TcpConnection extends AbstractConnection implements Connectio
         super.onClose(cause);
         bounds.free.addAndGet(reserved.getAndSet(0));
         session.closed();
+        closed.complete(null);
     }
 
     /** Writes frames sequentially. It continues after a failure, so that the memory of every frame is released. */

@@ -41,6 +41,11 @@ public interface Broker {
         return FeatureLevel.LATEST;
     }
 
+    /** Returns the gate that each writing request must pass. A stopping broker waits for those that have entered. */
+    default RequestGate requests() {
+        return new RequestGate();
+    }
+
     /** Returns the broker's topics. */
     TopicBroker topics();
 

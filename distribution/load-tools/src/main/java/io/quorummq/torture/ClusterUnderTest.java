@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -35,6 +36,7 @@ final class ClusterUnderTest implements FaultContext {
     private final LongSupplier nanoTime;
     private final Poller poller = Poller.SYSTEM;
     private volatile String fault = "";
+    private volatile boolean isSimpleFailover;
     private volatile int shard;
     private volatile long brokenAt;
     private volatile boolean hasMissed;
@@ -62,6 +64,7 @@ final class ClusterUnderTest implements FaultContext {
     long inject(Fault next) throws Exception {
         awaitService();
         fault = next.name();
+        isSimpleFailover = next.isSimpleFailover();
         shard = 0;
         if (cluster.shardCount() > 1 && next.targetsAnyShard()) {
             var targets = next.targetShards(this);
@@ -78,6 +81,7 @@ final class ClusterUnderTest implements FaultContext {
         // Requests that were served before the fault was fully repaired do not prove recovery.
         brokenAt = nanoTime.getAsLong();
         awaitService();
+        workloads.applications().endFault(next, brokenAt);
         workloads.loads().forEach(TortureLoad::faultEnded);
         workloads.loads().forEach(TortureLoad::requireNoDeaths);
         var acknowledged = workloads.sum(TortureLoad::acknowledged) - before;
@@ -141,7 +145,18 @@ final class ClusterUnderTest implements FaultContext {
     }
 
     @Override
+    public void markPlannedStop(IntPredicate changesLeader) throws InterruptedException {
+        workloads.applications().endPlannedStop();
+        markDisruption();
+        if (isSimpleFailover) {
+            workloads.applications().beginPlannedStop(changesLeader.test(0));
+        }
+        brokenAt = nanoTime.getAsLong();
+    }
+
+    @Override
     public void markDisruption() {
+        workloads.applications().beginDisruption(fault);
         workloads.all().stream()
                 .filter(workload -> !workload.isSending())
                 .forEach(workload -> workload.history().faultStarted());
@@ -160,6 +175,11 @@ final class ClusterUnderTest implements FaultContext {
 
     /** Waits until all tenants are served, and describes the outage if that takes longer than the given time. */
     private Optional<String> outageAfter(Duration max) throws InterruptedException {
+        if (workloads.all().isEmpty()) {
+            return Optional.of(workloads.applications().awaitProducers(brokenAt, max))
+                    .filter(stalled -> !stalled.isEmpty())
+                    .map(stalled -> "no service for " + stalled + " within " + max.toSeconds() + " s");
+        }
         var end = nanoTime.getAsLong() + max.toNanos();
         for (var workload : workloads.sending()) {
             var load = workload.load();
@@ -210,11 +230,13 @@ final class ClusterUnderTest implements FaultContext {
 
     @Override
     public void sendAtMost(double perSecond) {
+        workloads.applications().load().pause();
         workloads.loads().forEach(load -> load.sendAtMost(perSecond));
     }
 
     @Override
     public void sendAsUsual() {
+        workloads.applications().load().resume();
         workloads.loads().forEach(TortureLoad::sendAsUsual);
     }
 

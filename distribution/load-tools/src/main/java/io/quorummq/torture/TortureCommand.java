@@ -149,7 +149,9 @@ public final class TortureCommand implements Callable<Integer> {
             names = "--load",
             paramLabel = "KIND",
             defaultValue = "all",
-            description = "Destinations to send to: queues, topic (in batches, for high rates) or all (default: all)")
+            description =
+                    "Destinations to send to: queues, topic (in batches, for high rates) or all. applications runs"
+                            + " only the clients that report what each library notices of a failover (default: all)")
     private LoadDestinationKind outlets = LoadDestinationKind.ALL;
 
     @Option(
@@ -238,6 +240,9 @@ public final class TortureCommand implements Callable<Integer> {
         if (measuresNodeOutages) {
             throw invalidOption("--node-outages", "not with --standby");
         }
+        if (outlets == LoadDestinationKind.APPLICATIONS) {
+            throw invalidOption("--load=applications", "not with --standby");
+        }
         if (nodes != NODES_MIN || spread || pairs) {
             throw invalidOption("--standby", "not with --nodes, --spread or --pairs");
         }
@@ -288,6 +293,9 @@ public final class TortureCommand implements Callable<Integer> {
         requireCommonOptions();
         require("--nodes", nodes, NODES_MIN, LocalCluster.NODES_MAX);
         require("--shards", shardCount(), 1, ReplicationSettings.SHARDS_MAX - spreadShards());
+        if (outlets == LoadDestinationKind.APPLICATIONS && (shardCount() > 1 || spread || measuresNodeOutages)) {
+            throw invalidOption("--load=applications", "only with one shard, and not with --spread or --node-outages");
+        }
         var faults = faults(out);
         return new TortureSettings(
                 clusterDirectory(),
@@ -357,13 +365,21 @@ public final class TortureCommand implements Callable<Integer> {
     private List<Fault> allThatFit() {
         return known(shardCount() + spreadShards() > 1).stream()
                 .filter(fault -> nodes >= fault.nodesMin() && fault.addedNodes() == 0)
+                .filter(this::fitsLoad)
                 // Splitting both names and whole tenants would add more shards than one machine can run.
                 .filter(fault -> fault.needsSpreadTenant() ? spread : !(spread && fault.addsShard()))
                 .toList();
     }
 
+    private boolean fitsLoad(Fault fault) {
+        return outlets != LoadDestinationKind.APPLICATIONS || fault.isSimpleFailover();
+    }
+
     private void requireFit(Fault fault) {
         var forFault = " for the fault " + fault.name();
+        if (!fitsLoad(fault)) {
+            throw invalidOption("--load=applications", "queues, topic or all" + forFault);
+        }
         if (nodes < fault.nodesMin()) {
             throw invalidOption("--nodes=" + nodes, fault.nodesMin() + " or more" + forFault);
         }

@@ -104,7 +104,8 @@ public final class TortureRun {
                 cluster.awaitStarted(WHOLE_MAX);
                 cluster.placement().awaitSettledIfPartial();
                 spreadLeaders(cluster);
-                isSound = torture(cluster) && cluster.outOfMemoryErrors().isEmpty();
+                isSound = (settings.hasOnlyApplications() ? tortureApplications(cluster) : torture(cluster))
+                        && cluster.outOfMemoryErrors().isEmpty();
             } finally {
                 if (!isSound) {
                     cluster.outOfMemoryErrors().forEach(error -> print("FAILED: " + error));
@@ -147,6 +148,7 @@ public final class TortureRun {
         // An unplanned transfer would hit a shard that a fault expects to be undisturbed.
         cluster.disableLeaderBalancing();
         cluster.disableAutomaticSplits();
+        cluster.allowPlaintextRest();
         if (settings.nodes() + cluster.settings().spareNodes() > PlacementSnapshot.REPLICAS) {
             cluster.setHealingDelay(HEALING_DELAY);
             cluster.disableCopyDiskLimit();
@@ -169,6 +171,17 @@ public final class TortureRun {
         }
     }
 
+    private boolean tortureApplications(LocalCluster cluster) throws Exception {
+        try (var workloads = new Workloads(cluster, settings, nanoTime, clock, this::print)) {
+            var ground = new ClusterUnderTest(cluster, workloads, settings, this::print, nanoTime);
+            workloads.start();
+            var isWhole = injectFaults(ground, workloads);
+            print(connections.toString());
+            // The findings of the earlier faults are reported even if the last one failed.
+            return workloads.applications().finish(out) && isWhole && isBalanced(cluster) && areReplicasEqual(cluster);
+        }
+    }
+
     private boolean torture(LocalCluster cluster) throws Exception {
         var workloads = new Workloads(cluster, settings, nanoTime, clock, this::print);
         var ground = new ClusterUnderTest(cluster, workloads, settings, this::print, nanoTime);
@@ -182,7 +195,7 @@ public final class TortureRun {
             }
             baseline = baseline(cluster, workloads);
             start(workloads);
-            isWhole = injectFaults(ground);
+            isWhole = injectFaults(ground, workloads);
             strikes.print(
                     out,
                     OutageTracker.rowsOf(
@@ -192,6 +205,7 @@ public final class TortureRun {
             settings.faults().forEach(fault -> fault.summary().ifPresent(line -> print(fault.name() + ": " + line)));
             if (isWhole) {
                 print("draining");
+                areValid &= workloads.applications().finish(out);
                 awaitForwarded(ground, workloads);
                 workloads.inParallel(TenantWorkload::drain);
                 areValid &= isBalanced(cluster);
@@ -269,7 +283,8 @@ public final class TortureRun {
     }
 
     /** Injects the faults and returns whether the cluster recovered from each of them. */
-    private boolean injectFaults(ClusterUnderTest ground) throws Exception {
+    private boolean injectFaults(ClusterUnderTest ground, Workloads workloads) throws Exception {
+        workloads.applications().awaitWorking();
         var nemesis = new FaultScheduler(settings.faults(), settings.pairs(), new Random(settings.seed()));
         for (var rounds = 0; isTimeLeft(rounds); rounds += nemesis.isRoundOver() ? 1 : 0) {
             var fault = nemesis.next();

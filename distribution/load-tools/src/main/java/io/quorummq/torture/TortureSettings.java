@@ -62,6 +62,10 @@ record TortureSettings(
         faults = List.copyOf(faults);
     }
 
+    boolean hasOnlyApplications() {
+        return outlets == LoadDestinationKind.APPLICATIONS;
+    }
+
     /** Returns the number of shards when the load starts, which is also the number of tenants that share the load. */
     int loadedShards() {
         return spread ? shards + 1 : shards;

@@ -30,6 +30,7 @@ final class Workloads implements AutoCloseable {
     private final InstantSource clock;
     private final Consumer<String> out;
     private final List<TenantWorkload> all = new CopyOnWriteArrayList<>();
+    private final ApplicationWorkload applications;
     private volatile @Nullable SpreadTarget spread;
 
     Workloads(
@@ -43,6 +44,11 @@ final class Workloads implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.out = out;
+        this.applications = new ApplicationWorkload(cluster, settings, nanoTime, out);
+    }
+
+    ApplicationWorkload applications() {
+        return applications;
     }
 
     /** Assigns the default tenant to shard 0 and a new tenant to each other shard, without starting any client. */
@@ -69,6 +75,7 @@ final class Workloads implements AutoCloseable {
 
     /** Starts all clients. */
     void start() throws Exception {
+        applications.load().start();
         inParallel(TenantWorkload::start);
         spreadTenant()
                 .ifPresent(tenant -> all.stream()
@@ -161,6 +168,7 @@ final class Workloads implements AutoCloseable {
 
     @Override
     public void close() {
+        applications.close();
         spreadTenant().ifPresent(tenant -> tenant.forwarding().close());
         all.forEach(TenantWorkload::close);
     }

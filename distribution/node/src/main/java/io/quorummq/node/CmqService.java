@@ -9,6 +9,8 @@ import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.ForwardingService;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.QueuePlugin;
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.tenant.TenantDirectory;
 import io.quorummq.core.tenant.Tenants;
@@ -17,6 +19,7 @@ import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.EndpointException;
 import io.quorummq.rest.transport.RestSettings;
+import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,7 @@ final class CmqService implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private final RestSettings settings;
+    private final Duration drainTimeout;
     private final TenantPlacement tenants;
     private final RequestRouter requests;
     private final CmqHttpServer server;
@@ -39,6 +43,8 @@ final class CmqService implements NodeService {
             TenantPlacement tenants,
             MeterRegistry registry) {
         this.settings = settings;
+        this.drainTimeout = EngineSettings.of(node.configuration().pluginSettings(new QueuePlugin()), node.budget())
+                .drainTimeout();
         this.tenants = tenants;
         var layout = metadata.layout();
         requests = new RequestRouter(
@@ -100,6 +106,6 @@ final class CmqService implements NodeService {
 
     @Override
     public void close() {
-        server.close();
+        server.close(drainTimeout);
     }
 }

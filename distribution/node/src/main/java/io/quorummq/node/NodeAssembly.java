@@ -39,9 +39,11 @@ import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.placement.tenant.UsageExchange;
 import io.quorummq.control.recovery.LogShipper;
 import io.quorummq.control.recovery.RestorePause;
+import io.quorummq.control.recovery.ShardHistory;
 import io.quorummq.control.recovery.ShardRecoveryHandler;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.routing.GatewayMeters;
+import io.quorummq.control.routing.RelayDrain;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.NodeServices;
 import io.quorummq.control.service.PeriodicTaskRunner;
@@ -253,6 +255,7 @@ final class NodeAssembly {
                         peers,
                         node.scheduler()),
                 new RestorePause(shards, layout, node.scheduler()),
+                new ShardHistory(shards, level),
                 new OutboxCommandHandler(shards, layout, level),
                 new RemoteConsumerService(self, shards, layout, level));
     }
@@ -283,6 +286,7 @@ final class NodeAssembly {
                 scheduledBackups,
                 cmq,
                 new PeriodicTaskRunner(() -> services().periodicTasks(), System::nanoTime),
+                new RelayDrain(node.self(), shared.ports().gateway(), shards, metadata.level()),
                 serving);
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.control.membership.LocalNodeIdentity;
 import io.quorummq.control.metadata.LeaderInitializer;
 import io.quorummq.control.outbox.PeerShardTransport;
 import io.quorummq.control.recovery.RestorePause;
+import io.quorummq.control.recovery.ShardHistory;
 import io.quorummq.control.replica.ManagedReplica;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.ActiveBroker;
@@ -174,6 +175,7 @@ final class ShardReplica implements ManagedReplica {
         broker.use(node.plugins().all());
         broker.serveBehind(shared.ports().gateway(), shard.number());
         shared.transport().connect(broker, shard.number(), files);
+        broker.lastLoss(ShardHistory.lastLoss(files, shard.cluster(), featureLevel()));
         if (RestorePause.appliesTo(files)) {
             broker.pauseAfterRestore();
         }

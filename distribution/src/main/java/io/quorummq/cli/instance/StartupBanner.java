@@ -7,6 +7,7 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HttpSignature;
+import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.node.Node;
 import io.quorummq.rest.api.RestApi;
 import java.io.PrintWriter;
@@ -51,6 +52,11 @@ final class StartupBanner {
         }
         for (var acceptor : node.acceptors()) {
             out.printf("  %-9s  %s%n", acceptor.name(), ClientUrlFormatter.of(acceptor));
+            if (node.acceptorsOf("CORE").contains(acceptor)) {
+                // It is not part of the URL, because the other libraries that use this port would reject it.
+                out.println(
+                        "             with the Artemis client, add the option " + ClusterEndpoints.CORE_CONFIRMATIONS);
+            }
         }
         for (var protocol : List.of("STOMP", "MQTT")) {
             for (var acceptor : node.acceptorsOf(protocol)) {

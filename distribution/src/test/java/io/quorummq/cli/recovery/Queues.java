@@ -66,6 +66,18 @@ record Queues(ShardedCluster cluster, String node, Credential login) {
         }
     }
 
+    /** Consumes a message over AMQP, and returns its redelivered flag. */
+    boolean isNextFlagged(String queue) throws JMSException {
+        count(queue);
+        try (var connection = cluster.amqp(node, login)) {
+            connection.start();
+            var session = connection.createSession();
+            return session.createConsumer(session.createQueue(queue))
+                    .receive(ShardedCluster.PATIENCE.toMillis())
+                    .getJMSRedelivered();
+        }
+    }
+
     /** Waits until the queue responds, and returns its number of visible messages. */
     long count(String queue) {
         try (var client = client()) {

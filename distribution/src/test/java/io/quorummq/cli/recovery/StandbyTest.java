@@ -35,6 +35,7 @@ final class StandbyTest {
                 var standby = primary.createStandby(directory.resolve("b"), 3)) {
             var queues = new Queues(primary.cluster());
             queues.create("here", "there", "leased");
+            queues.send("here", List.of("unseen"));
             queues.send("there", List.of("before the standby"));
             standby.start(THREE);
             standby.awaitSuccess("standby", "status");
@@ -65,6 +66,7 @@ final class StandbyTest {
 
             var promoted = new Queues(standby.cluster(), "n2", new Credential("AKIDlater", "secretKeyAddedLater"));
             assertThat(promoted.drain("there", 2)).containsExactly("before the standby", "forwarded");
+            assertThat(promoted.isNextFlagged("here")).isFalse();
             assertThat(promoted.count("leased")).isZero();
             try (var client = promoted.client()) {
                 client.deleteMessage("leased", handle).join();
@@ -95,7 +97,8 @@ final class StandbyTest {
         try (var primary = primary("a", 1);
                 var standby = primary.createStandby(directory.resolve("b"), 3)) {
             var queues = new Queues(primary.cluster());
-            queues.create("orders");
+            queues.create("orders", "waiting");
+            queues.send("waiting", List.of("possibly consumed in the lost history"));
             standby.start(THREE);
             standby.awaitSuccess("standby", "status");
             standby.stop("n1", "n3");
@@ -125,6 +128,7 @@ final class StandbyTest {
             assertThat(timeIn(report)).isBefore(diverged);
             var promoted = new Queues(standby.cluster());
             assertThat(promoted.drain("orders", 1)).containsExactly("only on n2");
+            assertThat(promoted.isNextFlagged("waiting")).isTrue();
             assertThat(Long.parseLong(promoted.send("orders", List.of("new")).get(0)))
                     .isGreaterThan(Long.parseLong(lostId) + (1L << 45));
 
@@ -138,6 +142,7 @@ final class StandbyTest {
                 inspected.commandOn("n1", "restore", directory.resolve("rescue").toString());
                 inspected.start("n1");
                 assertThat(new Queues(inspected).drain("orders", 2)).containsExactly("only on n2", "diverged");
+                assertThat(new Queues(inspected).isNextFlagged("waiting")).isTrue();
                 assertThat(inspected.status().standby()).isNull();
             }
         }

@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
  * clients use them to connect.
  */
 public record ClusterEndpoints(List<URI> cmq, List<String> core, List<String> amqp, Credential credential) {
+    /** Without this URL option, the Artemis client reports an asynchronous send as complete once it has written it. */
+    public static final String CORE_CONFIRMATIONS = "confirmationWindowSize=1048576";
+
     /**
      * URL options that make the Artemis client try each node in turn until it finds the leader; with reconnectAttempts
      * it would only retry the failed node. An interrupted call fails after ten seconds instead of thirty, and an
@@ -21,7 +24,7 @@ public record ClusterEndpoints(List<URI> cmq, List<String> core, List<String> am
      */
     public static final String CORE_FAILOVER = "?reconnectAttempts=0&failoverAttempts=-1"
             + "&useTopologyForLoadBalancing=false&initialConnectAttempts=100&retryInterval=50&callTimeout=10000"
-            + "&clientFailureCheckPeriod=1000&connectionTTL=4000&connect-timeout-millis=1500";
+            + "&clientFailureCheckPeriod=1000&connectionTTL=4000&connect-timeout-millis=1500&" + CORE_CONFIRMATIONS;
 
     /**
      * The AMQP idle timeout. After this long without traffic, a client disconnects from its node, and a node from its
@@ -41,11 +44,13 @@ public record ClusterEndpoints(List<URI> cmq, List<String> core, List<String> am
 
     /**
      * The failover URL options for the ActiveMQ Classic client. By default, it retries with increasing delays, takes
-     * half a minute to detect an unresponsive node, and gives up on a message at its seventh delivery.
+     * over a minute to detect an unresponsive node, and gives up on a message at its seventh delivery. The spelling
+     * "Inital" is the library's.
      */
     public static final String OPENWIRE_FAILOVER =
             "?initialReconnectDelay=100&useExponentialBackOff=false&timeout=30000&nested.connectionTimeout=2000"
-                    + "&nested.wireFormat.maxInactivityDuration=6000&jms.redeliveryPolicy.maximumRedeliveries=-1";
+                    + "&nested.wireFormat.maxInactivityDuration=4000&nested.wireFormat.maxInactivityDurationInitalDelay=4000"
+                    + "&jms.redeliveryPolicy.maximumRedeliveries=-1";
 
     /** Copies the lists. */
     public ClusterEndpoints {
@@ -67,7 +72,7 @@ public record ClusterEndpoints(List<URI> cmq, List<String> core, List<String> am
 
     /** Returns the URI for the Artemis JMS client that names only the first node. */
     public String shortCoreUri() {
-        return "tcp://" + core.get(0) + "?reconnectAttempts=-1";
+        return "tcp://" + core.get(0) + "?reconnectAttempts=-1&" + CORE_CONFIRMATIONS;
     }
 
     /** Returns the URI for Qpid JMS that names only the first node. */

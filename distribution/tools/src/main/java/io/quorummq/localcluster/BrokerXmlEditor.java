@@ -22,7 +22,7 @@ public record BrokerXmlEditor(Path home) {
     }
 
     /** Adds a property to the plugin with the given simple class name. */
-    void addProperty(String plugin, String key, int value) throws IOException {
+    void addProperty(String plugin, String key, Object value) throws IOException {
         var start = "(<broker-plugin class-name=\"[\\w.]+\\." + plugin + "\")";
         var file = home.resolve("etc/broker.xml");
         Files.writeString(file, Files.readString(file, UTF_8).replaceAll(start + "/>", "$1></broker-plugin>"), UTF_8);

@@ -334,11 +334,16 @@ public final class LocalCluster implements AutoCloseable {
         setProperty("QueuePlugin", "queues-max", 2 * queues);
     }
 
+    /** Lets REST clients log in to nodes in network namespaces. Must be called before the nodes are started. */
+    public void allowPlaintextRest() throws IOException {
+        setProperty("CmqBridge", "rest-allow-plaintext", true);
+    }
+
     private void setReplicationProperty(String key, int value) throws IOException {
         setProperty("ReplicationPlugin", key, value);
     }
 
-    private void setProperty(String plugin, String key, int value) throws IOException {
+    private void setProperty(String plugin, String key, Object value) throws IOException {
         for (var node : nodes) {
             new BrokerXmlEditor(node.home()).addProperty(plugin, key, value);
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A dynamic proxy that adapts an object between {@code javax.jms} and {@code jakarta.jms}, which differ only in their
  * package names. Arguments and return values are adapted in the same way.
  */
-final class JmsNamespaceProxy implements InvocationHandler {
+public final class JmsNamespaceProxy implements InvocationHandler {
     private static final String JAVAX = "javax.jms.";
     private static final String JAKARTA = "jakarta.jms.";
     private static final String DELAY = "AMQ_SCHEDULED_DELAY";
@@ -29,7 +29,7 @@ final class JmsNamespaceProxy implements InvocationHandler {
     }
 
     /** Adapts an object to the other JMS API, or returns it unchanged if it belongs to neither. */
-    static Object of(Object object) {
+    public static Object of(Object object) {
         if (Proxy.isProxyClass(object.getClass())
                 && Proxy.getInvocationHandler(object) instanceof JmsNamespaceProxy view) {
             return view.shown;

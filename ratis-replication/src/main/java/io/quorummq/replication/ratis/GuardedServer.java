@@ -12,6 +12,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
 
@@ -57,6 +58,10 @@ final class GuardedServer {
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         var division = division(request.getServerRequest());
+        if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
+            // Ratis would reject the request too, but log an error.
+            return CompletableFuture.failedFuture(new ServerNotReadyException(division.getMemberId() + " is closing"));
+        }
         if (!lock.tryLock()) {
             // Heartbeats must be answered while an append waits for the disk. This one changes neither term nor commit
             // index.

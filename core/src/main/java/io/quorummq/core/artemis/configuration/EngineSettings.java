@@ -28,6 +28,7 @@ import java.util.Map;
  * @param delayMax the maximum delay of a message, for all protocols
  * @param ageScan the interval between scans for messages that have exceeded their maximum age
  * @param readCoalescing the interval between reads from a streaming client, or zero to read immediately
+ * @param drainTimeout how long a planned stop waits until clients have their responses
  * @param pushedBytesMax the maximum backlog per HTTP endpoint, in bytes; beyond it, the oldest messages are
  *     discarded
  * @param rewindDiskMax the maximum disk space for consumed messages retained for replay, across all queues
@@ -46,6 +47,7 @@ public record EngineSettings(
         Duration delayMax,
         Duration ageScan,
         Duration readCoalescing,
+        Duration drainTimeout,
         long pushedBytesMax,
         long rewindDiskMax,
         long unpagedIdleMessages,
@@ -80,6 +82,7 @@ public record EngineSettings(
                 read.seconds("delay-seconds-max", Duration.ofDays(366), 1, Long.MAX_VALUE),
                 read.seconds("age-scan-seconds", Duration.ofSeconds(1), 1, Long.MAX_VALUE),
                 Duration.ofMillis(read.number("read-coalescing-millis", 5, 0, 100)),
+                Duration.ofMillis(read.number("drain-timeout-millis", 3_000, 200, 10_000)),
                 positiveNumber(read, "pushed-bytes-max", 1L << 30),
                 positiveNumber(read, "rewind-disk-max", 16L << 30),
                 positiveNumber(read, "unpaged-idle-messages", 2_000),

@@ -91,11 +91,11 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
                     "configuration-file-refresh-period"),
             ignored(
                     "false",
-                    "a stopping node transfers leadership, and clients reconnect to the new leader",
+                    "a planned stop always drains its connections; QueuePlugin's drain-timeout-millis limits the wait",
                     "graceful-shutdown-enabled"),
             ignored(
                     "-1",
-                    "a stopping node transfers leadership, and clients reconnect to the new leader",
+                    "a planned stop always drains its connections; QueuePlugin's drain-timeout-millis limits the wait",
                     "graceful-shutdown-timeout"),
             ignored("true", "each acceptor serves the protocols that it lists", "resolve-protocols"),
             ignored(

@@ -34,6 +34,7 @@ import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.protocol.amqp.AmqpConnectionPlugin;
 import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
+import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.CatalogLists;
@@ -51,6 +52,7 @@ import io.quorummq.core.artemis.queue.consumer.BrowserRules;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.queue.send.DivertCopyPlugin;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
@@ -85,6 +87,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +111,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final AuthorizationPolicy authorization;
     private final CredentialSecurityManager security;
     private final EngineServer server;
+    private final EngineDrain drain;
     private List<LoadedPlugin> plugins = List.of();
     private volatile @Nullable ArtemisBroker broker;
     private volatile @Nullable Runnable afterLastClient;
@@ -143,6 +147,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.server =
                 new EngineServer(configuration, security, storage, context, sendLimits, settings.unpagedIdleMessages());
         this.sendPolicy = server.sendPolicy();
+        this.drain = new EngineDrain(server, settings.drainTimeout());
         context.parts(parts());
     }
 
@@ -182,6 +187,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new QueueRecords(server, queues, creationTimes, unreadable),
                 delivery,
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
+                new SeenEngine(server, context.level(), context.clock()),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
                 new PluginEngine(server, security.owners()::of, context.budget(), context.clock()),
@@ -222,6 +228,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new FilterCorrector(),
                 new HttpTunnelCleaner(),
                 new LostConnectionCloser(server),
+                server.admission().reconnects(),
                 server.repeatedSends(),
                 server.branches(),
                 server.owners(),
@@ -237,6 +244,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new DivertCopyPlugin(server),
                 federation,
                 incomingFlow,
+                drain.plugin(),
                 new StompConnectionPlugin(
                         context.part(ResourceLimitEngine.class),
                         incomingFlow.frameBytesMax(),
@@ -254,6 +262,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Makes the engine run the node's plugins. Must be called before the engine starts. */
     public void use(List<LoadedPlugin> loaded) {
         plugins = loaded;
+    }
+
+    /**
+     * Identifies the last reset of the files to an earlier state, such as a restore. If the ID is new and not 0,
+     * all stored messages get the redelivered flag. Must be called before the engine starts.
+     */
+    public void lastLoss(long id) {
+        context.part(SeenEngine.class).lastLoss(id);
     }
 
     /**
@@ -306,6 +322,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
         if (credentials.externalLogins().isEnabled()) {
             server.getServiceRegistry().addIncomingInterceptor(new CoreLoginInterceptor());
         }
+        server.getServiceRegistry().addIncomingInterceptor(ReconnectTokens.interceptor());
+        server.admission()
+                .reconnects()
+                .openWireInterceptor()
+                .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
@@ -421,15 +442,30 @@ public final class EmbeddedArtemis implements AutoCloseable {
         afterLastClient = action;
     }
 
-    /** Closes the acceptors and then the store. Everything that was acknowledged is already on disk. */
+    /**
+     * Stops taking requests, answers those in progress, and disconnects the clients. The engine must be closed or
+     * abandoned afterward.
+     *
+     * @param isFenced ends the wait when nothing more can be stored
+     */
+    public void drain(BooleanSupplier isFenced) {
+        var loaded = broker;
+        if (loaded != null) {
+            drain.run(loaded.requests(), remote(), isFenced);
+        }
+    }
+
+    /** Drains the engine unless that was done, and closes the store. Everything that was acknowledged is already on disk. */
     @Override
     public void close() {
+        drain(() -> false);
         var action = afterLastClient;
         if (action != null) {
             outboxes().keepForwardingUntil(action);
         }
+        context.part(SeenEngine.class).stopDeliveries();
         stopServing();
-        new ServerTerminator(server).closeOpenWireConnections();
+        server.registerActivateCallback(new TemporaryQueueCleanup(server));
         try {
             server.stop();
         } catch (Exception e) {

@@ -19,6 +19,7 @@ import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.send.ArrivalRules;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
+import io.quorummq.core.artemis.queue.send.ForwardedSendIds;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -79,6 +80,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 Phase.BEFORE_SEND,
                 unsafe, // Rejects a core or OpenWire message that is unsafe to decode.
                 new MessageProbe(), // Rejects an AMQP message with malformed properties.
+                new ForwardedSendIds(), // Removes the duplicate id of an earlier send by the JMS adapter.
                 producerRules, // Checks the delay and the limits of the queue, and makes the message durable.
                 duplicateIds, // Installs the duplicate id cache of the address.
                 server.requestIds(), // Restores the requester's own message id in a reply.

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.thread.Threads;
 import java.time.Duration;
-import java.util.function.Predicate;
-import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,25 +24,12 @@ final class ServerTerminator {
      * anything sent now for a valid response.
      */
     void closeAllConnections() {
-        forceCloseConnections(any -> true);
-    }
-
-    /**
-     * Closes OpenWire connections before an orderly stop, and stops accepting connections for all protocols. Artemis
-     * closes OpenWire sessions but keeps responding on their behalf: it ignores acknowledgements of messages that it
-     * has already released, yet confirms the commit.
-     */
-    void closeOpenWireConnections() {
-        forceCloseConnections(connection -> OpenWire.PROTOCOL.equals(connection.getProtocolName()));
-    }
-
-    private void forceCloseConnections(Predicate<RemotingConnection> chosen) {
         var remoting = server.getRemotingService();
         if (remoting == null) {
             return;
         }
         remoting.pauseAcceptors();
-        for (var connection : remoting.getConnections().stream().filter(chosen).toList()) {
+        for (var connection : remoting.getConnections()) {
             try {
                 connection.getTransportConnection().forceClose();
             } catch (RuntimeException e) {

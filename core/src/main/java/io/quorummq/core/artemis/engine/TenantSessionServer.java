@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.SessionSecurityStore;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -146,7 +147,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
         newcomer.set(username);
         try {
             return registerNewSession(new TenantSession(
-                    name,
+                    unusedSessionName(name),
                     username,
                     password,
                     validatedUser,
@@ -171,6 +172,11 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
         } finally {
             newcomer.remove();
         }
+    }
+
+    /** Clients choose the names, and OpenWire repeats them in a reconnect. A session must not displace another in the index. */
+    private String unusedSessionName(String requested) {
+        return getSessionByID(requested) == null ? requested : requested + "-" + UUID.randomUUID();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.tls.AcceptorTls;
 import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -20,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.core.server.ServiceRegistry;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +35,16 @@ import org.slf4j.LoggerFactory;
 public final class Gateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration DRAIN_POLL_PERIOD = Duration.ofMillis(5);
     private static final int STOP_SECONDS_MAX = 3;
 
     private final Map<String, ClientPort> ports = new LinkedHashMap<>();
     private final Network network;
     private final Router router;
+    private final Duration drainTimeout;
     private final ScheduledExecutorService timer = Threads.timer("gateway-timer");
     private volatile @Nullable RelayPort relayPort;
+    private boolean isStopping;
     private boolean isClosed;
 
     /**
@@ -54,6 +59,7 @@ public final class Gateway implements AutoCloseable {
                 .toList();
         network = new Network(acceptors.stream().allMatch(AcceptorSettings::allowsEpoll));
         var settings = EngineSettings.of(configuration.pluginSettings(new QueuePlugin()), budget);
+        drainTimeout = settings.drainTimeout();
         router = new Router(GatewayLimits.of(settings), nanoTicker);
         acceptors.forEach(acceptor ->
                 ports.put(acceptor.name(), new ClientPort(acceptor, network, router, InstantSource.system())));
@@ -73,7 +79,7 @@ public final class Gateway implements AutoCloseable {
      */
     public synchronized void route(int shard, Route route) {
         var changed = router.shard(shard);
-        if (isClosed || route.equals(changed.route())) {
+        if (isClosed || isStopping || route.equals(changed.route())) {
             return;
         }
         if (router.shards().stream().allMatch(each -> (each == changed ? route : each.route()) == Route.CLOSED)) {
@@ -245,6 +251,44 @@ public final class Gateway implements AutoCloseable {
                 reservation.release();
             }
         }
+    }
+
+    /** Starts to drain the connections that the given node relays to a shard's local engine, because that node is stopping. */
+    public void drainRelayedFrom(int shard, String nodeId) {
+        router.shard(shard).acceptors().forEach(acceptor -> acceptor.drainRelayedFrom(nodeId));
+    }
+
+    /** Closes the client ports for good. Connections that have reached an engine, here or on another node, stay open. */
+    public synchronized void stopAccepting() {
+        isStopping = true;
+        closeClientPorts();
+        router.shards().forEach(ShardRouter::stopAccepting);
+    }
+
+    /**
+     * Stops accepting connections, and waits up to the drain timeout for the relayed ones to end.
+     *
+     * @param askLeader makes the leader of a shard call {@link #drainRelayedFrom}; if it fails, that shard is not waited for
+     */
+    public void drainRelays(IntFunction<CompletableFuture<?>> askLeader) {
+        stopAccepting();
+        var requests = new LinkedHashMap<ShardRouter, CompletableFuture<?>>();
+        for (var number = 0; number < router.shards().size(); number++) {
+            if (router.shard(number).hasRelays()) {
+                requests.put(router.shard(number), askLeader.apply(number));
+            }
+        }
+        try {
+            Poller.SYSTEM.until(
+                    drainTimeout,
+                    DRAIN_POLL_PERIOD,
+                    () -> requests.entrySet().stream()
+                            .allMatch(request -> !request.getKey().hasRelays()
+                                    || request.getValue().isCompletedExceptionally()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        router.shards().forEach(shard -> shard.route(Route.CLOSED));
     }
 
     /** Closes all ports, and all connections except those of the local engines. */

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.gateway.login.LoginScanner;
 import io.quorummq.core.artemis.gateway.login.OpeningSettings;
@@ -157,6 +158,7 @@ final class GatewayAcceptor extends NettyAcceptor {
             channel.pipeline().addLast(newLoginGate(channel, client));
         }
         transfer(channel);
+        relayingNode.ifPresent(node -> ConnectionDrain.markRelayed(channel));
         relayingNode.ifPresentOrElse(node -> relayed.put(channel, node), () -> local.add(channel));
         var unused = channel.closeFuture().addListener(closed -> {
             local.remove(channel);
@@ -204,6 +206,20 @@ final class GatewayAcceptor extends NettyAcceptor {
             }
         }
         return count;
+    }
+
+    /** Starts to drain the connections that the given node relays. */
+    void drainRelayedFrom(String nodeId) {
+        relayed.forEach((channel, node) -> {
+            if (node.equals(nodeId)) {
+                Network.execute(
+                        channel,
+                        () -> ConnectionDrain.of(channel)
+                                .ifPresentOrElse(
+                                        ConnectionDrain::start,
+                                        () -> channel.unsafe().close(channel.voidPromise())));
+            }
+        });
     }
 
     int localCount() {

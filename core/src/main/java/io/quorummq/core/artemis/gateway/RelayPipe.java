@@ -78,6 +78,11 @@ final class RelayPipe implements RelayBuffers.Holder {
         return route;
     }
 
+    /** Returns whether the leader has closed, so that only its last responses remain to be passed on. */
+    boolean isFinishing() {
+        return !leader.isOpen();
+    }
+
     /** Returns whether neither side has closed. */
     boolean isOpen() {
         return client.isOpen() && leader.isOpen();

@@ -36,8 +36,20 @@ final class ShardRouter {
 
     void route(Route changed) {
         route = changed;
-        relayed.stream().filter(pipe -> !pipe.route().equals(changed)).forEach(RelayPipe::abort);
+        relayed.stream()
+                .filter(pipe -> !pipe.route().equals(changed) && !pipe.isFinishing())
+                .forEach(RelayPipe::abort);
         onChange.run();
+    }
+
+    /** Closes the route for new connections, and keeps those that are relayed. */
+    void stopAccepting() {
+        route = Route.CLOSED;
+        onChange.run();
+    }
+
+    boolean hasRelays() {
+        return !relayed.isEmpty();
     }
 
     void add(GatewayAcceptor acceptor) {

@@ -152,6 +152,7 @@ public final class DueMessages {
                 || !pages.isStorePaging()
                 || pages.getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE
                 || !ref.isDurable()
+                || queue.seen().mayHaveBeenDelivered(ref, due)
                 || new DelayTargets(context).find(queue.getID()).isEmpty()) {
             return false;
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.queue.balance.BalancedQueue;
@@ -8,6 +9,8 @@ import io.quorummq.core.artemis.queue.balance.MessageLedger;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
+import io.quorummq.core.artemis.queue.seen.SeenMessages;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
@@ -31,11 +34,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Extends Artemis' last-value queue with the operator's pause, a quarantine, safe moves and linear-time selectors. */
 final class EngineLastValueQueue extends LastValueQueue
-        implements PausableQueue, QuarantiningQueue, BalancedQueue, ReadAheadOverhead {
+        implements PausableQueue, QuarantiningQueue, DeliveryPermit.Source, BalancedQueue, ReadAheadOverhead {
     private final Quarantine quarantine;
     private final MoveGuard moves;
     private final ActiveMQServer server;
     private final MessageLedger ledger;
+    private final SeenMessages seen;
     private final boolean isPausedByEngine;
     private volatile boolean isPausedByOperator;
 
@@ -63,6 +67,7 @@ final class EngineLastValueQueue extends LastValueQueue
         this.moves = new MoveGuard(this, server, InstantSource.system());
         this.quarantine = new Quarantine(this, server, context);
         this.ledger = new MessageLedger(this, context.drops());
+        this.seen = context.part(SeenEngine.class).add(this);
     }
 
     @Override
@@ -73,6 +78,11 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     public MessageLedger ledger() {
         return ledger;
+    }
+
+    @Override
+    public SeenMessages seen() {
+        return seen;
     }
 
     @Override
@@ -152,6 +162,7 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
             throws Exception {
+        seen.released(ref);
         var attempts = server.getAddressSettingsRepository()
                 .getMatch(getAddress().toString())
                 .getMaxDeliveryAttempts();
@@ -183,6 +194,7 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     public void incDelivering(MessageReference ref) {
         moves.beforeDelivery(ref);
+        seen.delivering(ref);
         super.incDelivering(ref);
     }
 
@@ -254,6 +266,7 @@ final class EngineLastValueQueue extends LastValueQueue
     public void addConsumer(Consumer consumer) throws Exception {
         FilterCorrector.applyToConsumer(consumer, this);
         super.addConsumer(consumer);
+        seen.consumerAdded(consumer);
     }
 
     @Override

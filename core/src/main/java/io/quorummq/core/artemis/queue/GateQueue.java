@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.balance.BalancedQueue;
@@ -19,6 +20,8 @@ import io.quorummq.core.artemis.queue.group.OrderedGroups;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.queue.lease.RollbackWrites;
 import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
+import io.quorummq.core.artemis.queue.seen.SeenMessages;
 import io.quorummq.core.artemis.queue.trace.QueueTrace;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
@@ -67,6 +70,7 @@ public final class GateQueue extends QueueImpl
                 ReadAheadOverhead,
                 PausableQueue,
                 QuarantiningQueue,
+                DeliveryPermit.Source,
                 BalancedQueue {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
@@ -84,6 +88,7 @@ public final class GateQueue extends QueueImpl
     private final OrderedGroups groups;
     private final Quarantine quarantine;
     private final MessageLedger ledger;
+    private final SeenMessages seen;
     private final MoveGuard moves;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
@@ -119,6 +124,7 @@ public final class GateQueue extends QueueImpl
         this.moves = new MoveGuard(this, server, context.clock());
         this.quarantine = new Quarantine(this, server, context);
         this.ledger = new MessageLedger(this, context.drops());
+        this.seen = context.part(SeenEngine.class).add(this);
         this.registry = context.queues();
         this.rules = context.rulesAt(getAddress());
         this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
@@ -185,6 +191,11 @@ public final class GateQueue extends QueueImpl
         return ledger;
     }
 
+    @Override
+    public SeenMessages seen() {
+        return seen;
+    }
+
     public VisibilityGate gate() {
         return gate;
     }
@@ -243,6 +254,7 @@ public final class GateQueue extends QueueImpl
     public void addConsumer(Consumer consumer) throws Exception {
         FilterCorrector.applyToConsumer(consumer, this);
         super.addConsumer(consumer);
+        seen.consumerAdded(consumer);
     }
 
     @Override
@@ -481,6 +493,7 @@ public final class GateQueue extends QueueImpl
     @Override
     public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
             throws Exception {
+        seen.released(ref);
         if (getQueueConfiguration().isInternal()) {
             return super.checkRedelivery(ref, timeBase, ignoreDelay);
         }
@@ -506,6 +519,7 @@ public final class GateQueue extends QueueImpl
     @Override
     public void incDelivering(MessageReference ref) {
         moves.beforeDelivery(ref);
+        seen.delivering(ref);
         super.incDelivering(ref);
     }
 

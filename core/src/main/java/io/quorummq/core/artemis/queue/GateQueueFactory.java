@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.queue.delay.BucketQueue;
 import io.quorummq.core.artemis.queue.delay.BucketRegistry;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.routing.QueuePostOffice;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
@@ -120,6 +121,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     @Override
     public void queueRemoved(Queue queue) {
         super.queueRemoved(queue);
+        context.part(SeenEngine.class).remove(queue);
         if (queue instanceof GateQueue gate) {
             context.queues().remove(gate);
             var delayed = context.part(DelayEngine.class).forget(gate.getID());

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.convert.OrderlyRelease;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
@@ -52,6 +53,7 @@ public final class OpenWireCallerTracker {
             }
             unsafe.interceptOpenWire(command);
             OpenWireDuplicateBypass.inspect(command);
+            OrderlyRelease.inspect(command, connection);
             return true;
         });
     }

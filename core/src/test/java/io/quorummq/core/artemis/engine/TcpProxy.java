@@ -27,6 +27,15 @@ public final class TcpProxy implements AutoCloseable {
         return entrance.getLocalPort();
     }
 
+    /** Closes only the clients' side of the current connections. The engine gets no sign of that. */
+    public void dropClients() throws IOException {
+        for (var end : ends) {
+            if (end.getLocalPort() == port()) {
+                end.close();
+            }
+        }
+    }
+
     private void accept() throws IOException {
         while (true) {
             var client = entrance.accept();

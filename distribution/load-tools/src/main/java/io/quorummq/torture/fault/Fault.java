@@ -38,6 +38,14 @@ public interface Fault {
         return true;
     }
 
+    /**
+     * Returns whether the fault only takes away one node or leadership at a time. Client libraries must then restore all
+     * consumers unaided, and the fault works with any load.
+     */
+    default boolean isSimpleFailover() {
+        return false;
+    }
+
     /** Returns false if the fault always targets shard 0, because it works on the default tenant or on whole nodes. */
     default boolean targetsAnyShard() {
         return true;

@@ -48,6 +48,8 @@ public final class FaultCatalog {
                 new CpuStarvationFault(longest.multipliedBy(10)),
                 FrozenFollowersFault.repeat(),
                 FrozenFollowersFault.twoPhase(),
+                new RestartNodeFault(FaultTargetRole.LEADER),
+                new RestartNodeFault(FaultTargetRole.FOLLOWER),
                 new RollingRestartFault(),
                 new ClockJumpFault(HOUR, longest),
                 new ClockJumpFault(HOUR.negated(), longest),

@@ -8,6 +8,7 @@ import io.quorummq.localcluster.LocalNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /** The context in which a fault runs: a healthy cluster under load, and the components that monitor it. */
@@ -58,6 +59,16 @@ public interface FaultContext {
      * disruption.
      */
     void markDisruption();
+
+    /**
+     * Like {@link #markDisruption}, for a stop after which every send must be either confirmed or not stored. That is not
+     * required while another fault is active.
+     *
+     * @param changesLeader tells for a shard whether the stop gives it a new leader
+     */
+    default void markPlannedStop(IntPredicate changesLeader) throws InterruptedException {
+        markDisruption();
+    }
 
     /**
      * Waits until every protocol has had sends acknowledged since the last {@link #markDisruption}, and fails after one minute.

@@ -32,6 +32,11 @@ final class KillNodeFault implements Fault {
     }
 
     @Override
+    public boolean isSimpleFailover() {
+        return true;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var node = role.pickNode(ground);
         var closed = ground.closedConnections();

@@ -27,6 +27,11 @@ final class LeadershipTransferFault implements Fault {
     }
 
     @Override
+    public boolean isSimpleFailover() {
+        return true;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         to(FaultTargetRole.FOLLOWER.pickNode(ground), ground);
     }
@@ -43,7 +48,7 @@ final class LeadershipTransferFault implements Fault {
             }
             var term = LeaderClients.term(ground, leader);
             ground.note(leader.label() + " to " + next.label());
-            ground.markDisruption();
+            ground.markPlannedStop(shard -> shard == ground.shard());
             var outcome =
                     ground.cluster().command(leader, "cluster", "transfer", next.label(), "--shard=" + ground.shard());
             if (outcome.isSuccess()) {

@@ -37,6 +37,11 @@ final class PauseNodeFault implements Fault {
     }
 
     @Override
+    public boolean isSimpleFailover() {
+        return true;
+    }
+
+    @Override
     public void inject(FaultContext ground) throws Exception {
         var node = role.pickNode(ground);
         var time = ground.randomDuration(MIN, max);

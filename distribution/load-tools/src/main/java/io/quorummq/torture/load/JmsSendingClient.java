@@ -24,7 +24,7 @@ final class JmsSendingClient
                 SendingClient.PipeliningClient,
                 SendingClient.StreamingClient,
                 SendingClient.RollbackClient {
-    private static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
+    static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
     private static final int ACKNOWLEDGEMENT_SECONDS_MAX = 60;
 
     private final LoadJmsConnection link;

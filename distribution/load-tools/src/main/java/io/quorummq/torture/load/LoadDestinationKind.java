@@ -7,13 +7,15 @@ public enum LoadDestinationKind {
     /** A topic with subscriptions of every kind, published to in large transactions and batches. */
     TOPIC,
     /** Both queues and the topic, as if used by independent applications. */
-    ALL;
+    ALL,
+    /** Only the destinations of the {@link ApplicationLoad}, which otherwise runs at a low rate beside the others. */
+    APPLICATIONS;
 
     public boolean hasQueues() {
-        return this != TOPIC;
+        return this == QUEUES || this == ALL;
     }
 
     boolean hasTopic() {
-        return this != QUEUES;
+        return this == TOPIC || this == ALL;
     }
 }

@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.Target;
+import io.quorummq.control.recovery.RestorePause;
+import io.quorummq.control.recovery.ShardHistory;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -61,6 +63,13 @@ public record ShardSeal(String id, String owner, boolean isFinal) {
         return cluster + "/" + Generation.ofIndex(index);
     }
 
+    /** Tells a switchover from a restore of the sealed files, which either keeps the generation or starts paused. */
+    private boolean isPromoted(LeaderFiles files) {
+        return isFinal
+                && !owner.endsWith("/" + Generation.ofIndex(files.appliedIndex()))
+                && !RestorePause.appliesTo(files);
+    }
+
     private CompletableFuture<Void> write(LeaderFiles files) throws IOException {
         return files.replace(FILE, UTF_8.encode(id + " " + owner + (isFinal ? " final\n" : " requested\n")));
     }
@@ -72,6 +81,9 @@ public record ShardSeal(String id, String owner, boolean isFinal) {
             return false;
         }
         if (!seal.get().owner.equals(ownerOf(cluster, files.appliedIndex()))) {
+            if (seal.get().isPromoted(files)) {
+                ShardHistory.continueWithoutLoss(files);
+            }
             files.find(FILE).orElseThrow().delete();
             return false;
         }

@@ -124,12 +124,12 @@ public final class ClientRouter implements NodeService {
                 .toList();
     }
 
-    /** Stops accepting and relaying connections. Connections to this node's engines stay open until they stop. */
+    /** Stops accepting connections. Those that have reached an engine stay open until they are drained. */
     @Override
     public synchronized void close() {
         isReady = false;
         timer.shutdownNow();
-        routes.forEach(ShardRoute::close);
+        gateway.stopAccepting();
     }
 
     /** Opens a route as soon as its check has completed, because clients are waiting for it. */

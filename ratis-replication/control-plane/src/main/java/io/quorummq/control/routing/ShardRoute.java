@@ -104,8 +104,4 @@ final class ShardRoute {
     Optional<String> warning() {
         return problem.map(reason -> refuses + ", because " + reason);
     }
-
-    void close() {
-        gateway.route(shard.number(), Route.CLOSED);
-    }
 }

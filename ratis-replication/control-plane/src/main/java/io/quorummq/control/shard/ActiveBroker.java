@@ -24,6 +24,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,11 @@ public final class ActiveBroker implements ShardEngine {
     /** Works like {@link EmbeddedArtemis#use}. */
     public void use(List<LoadedPlugin> plugins) {
         engine.use(plugins);
+    }
+
+    /** Works like {@link EmbeddedArtemis#lastLoss}. */
+    public void lastLoss(long id) {
+        engine.lastLoss(id);
     }
 
     /** Works like {@link EmbeddedArtemis#pauseAfterRestore}. */
@@ -152,6 +158,11 @@ public final class ActiveBroker implements ShardEngine {
 
     public void closeConnectionsOf(String secretId) {
         engine.closeConnectionsOf(secretId);
+    }
+
+    @Override
+    public void drain(BooleanSupplier isFenced) {
+        engine.drain(isFenced);
     }
 
     @Override

@@ -128,7 +128,9 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
 
     @Override
     public void prepareToStepDown(Leadership leadership) {
-        deactivate(ShardEngine::close);
+        // The engine stays accessible meanwhile, because requests in progress may involve several shards.
+        serving().ifPresent(last -> last.engine().drain(leadership.log()::isFenced));
+        deactivate(leadership.log().isFenced() ? ShardEngine::abandon : ShardEngine::close);
     }
 
     @Override

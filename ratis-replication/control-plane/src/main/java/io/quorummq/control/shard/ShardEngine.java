@@ -2,6 +2,7 @@
 package io.quorummq.control.shard;
 
 import io.quorummq.core.tenant.Tenants;
+import java.util.function.BooleanSupplier;
 
 /** What a shard's leader runs on the replicated files during one term. */
 public interface ShardEngine extends AutoCloseable {
@@ -11,6 +12,9 @@ public interface ShardEngine extends AutoCloseable {
     void start();
 
     boolean isActive();
+
+    /** Answers the requests in progress and disconnects the clients, for a limited time and only until the log is fenced. */
+    default void drain(BooleanSupplier isFenced) {}
 
     /** Stops the broker gracefully, after completing and persisting the operations in progress. */
     @Override

@@ -3,12 +3,14 @@ package io.quorummq.core.artemis.connection.flow;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.memory.MemoryAlarm;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.EndpointState;
 
@@ -21,6 +23,7 @@ public final class AmqpInput implements ProtocolInput {
     private final MemoryAlarm alarm;
     private final SessionExecutors executors = new SessionExecutors();
     private final Set<Delivery> partial = new HashSet<>();
+    private boolean isBetweenTransactions;
 
     AmqpInput(AMQPConnectionContext connection, MemoryAlarm alarm) {
         this.connection = connection;
@@ -43,6 +46,37 @@ public final class AmqpInput implements ProtocolInput {
     @Override
     public boolean isIdle() {
         return executors.areIdle();
+    }
+
+    /** Records whether a message to a transaction coordinator has left it without a transaction. */
+    public void onCoordinatorMessage(boolean hasTransaction) {
+        isBetweenTransactions = !hasTransaction;
+    }
+
+    /** Qpid JMS declares the next transaction together with each commit, which fails unless both are answered. */
+    @Override
+    public boolean isRequestIncomplete() {
+        return isBetweenTransactions;
+    }
+
+    /** While a frame of a large message is being written, Artemis holds back the frames that it has read after it. */
+    @Override
+    public boolean hasExecutedRequests() {
+        var any = EnumSet.allOf(EndpointState.class);
+        for (var session = connection.getHandler().getConnection().sessionHead(any, any);
+                session != null;
+                session = session.next(any, any)) {
+            if (session.getContext() instanceof AMQPSessionContext context) {
+                executors.add(ArtemisFields.AMQP_SESSION_EXECUTOR.get(context.getSessionSPI()));
+            }
+        }
+        return isIdle() && allowsReading();
+    }
+
+    @Override
+    public boolean flushResponses() {
+        connection.instantFlush();
+        return connection.getHandler().getTransport().pending() <= 0;
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImp
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
 import org.apache.activemq.artemis.core.server.ServerSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells flow control where a core protocol connection buffers data that was received but not yet routed. Each of its
@@ -29,6 +30,8 @@ final class CoreInput extends FramedInput {
      * large message is a new object by the time it is routed and cannot be marked on arrival.
      */
     private volatile boolean sendsLargeMessagesUnconfirmed;
+
+    private volatile boolean blocksOnAcks;
 
     CoreInput(RemotingConnectionImpl connection, ChannelPipeline pipeline, MemoryAlarm alarm) {
         super(pipeline);
@@ -53,8 +56,20 @@ final class CoreInput extends FramedInput {
         addExecutorOf(packet);
     }
 
+    void onBlockingAck() {
+        blocksOnAcks = true;
+    }
+
+    boolean blocksOnAcks() {
+        return blocksOnAcks;
+    }
+
     private void addExecutorOf(Packet packet) {
-        if (channels.get(packet.getChannelID()) instanceof Channel channel
+        addExecutorOfChannel(channels.get(packet.getChannelID()));
+    }
+
+    private void addExecutorOfChannel(@Nullable Object candidate) {
+        if (candidate instanceof Channel channel
                 && channel.getHandler() instanceof ServerSessionPacketHandler session) {
             executors.add(ArtemisFields.CORE_PACKET_ACTOR.get(session));
         }
@@ -63,6 +78,19 @@ final class CoreInput extends FramedInput {
     @Override
     public boolean isIdle() {
         return executors.areIdle();
+    }
+
+    @Override
+    public boolean hasExecutedRequests() {
+        channels.values().forEach(this::addExecutorOfChannel);
+        return isIdle();
+    }
+
+    /** Confirms the sends that have not filled a confirmation window. */
+    @Override
+    public boolean flushResponses() {
+        connection.flush();
+        return true;
     }
 
     /**

@@ -11,6 +11,7 @@ import org.apache.activemq.artemis.api.core.Interceptor;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImpl;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionAcknowledgeMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
@@ -85,6 +86,10 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
         } else if (packet instanceof SessionSendContinuationMessage chunk
                 && inputOf(connection.getTransportConnection()) instanceof CoreInput input) {
             input.onChunk(chunk);
+        } else if (packet instanceof SessionAcknowledgeMessage ack
+                && ack.isRequiresResponse()
+                && inputOf(connection.getTransportConnection()) instanceof CoreInput input) {
+            input.onBlockingAck();
         }
         return true;
     }
@@ -92,6 +97,12 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
     /** Returns the input of an AMQP connection, or null if it is not a network connection. */
     public static @Nullable AmqpInput amqpInputOf(Connection transport) {
         return inputOf(transport) instanceof AmqpInput input ? input : null;
+    }
+
+    /** Returns whether the client uses the core protocol and has never asked for the response to an acknowledgement. */
+    public static boolean ignoresFailedAcks(ServerSession session) {
+        return inputOf(session.getRemotingConnection().getTransportConnection()) instanceof CoreInput input
+                && !input.blocksOnAcks();
     }
 
     /** Briefly slows down a producer's connection. */
@@ -117,7 +128,7 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
         return throttle == null ? null : throttle.input();
     }
 
-    private static @Nullable ReadThrottle throttleOf(Connection transport) {
+    static @Nullable ReadThrottle throttleOf(Connection transport) {
         return transport instanceof NettyConnection netty
                 ? netty.getChannel().attr(THROTTLE).get()
                 : null;

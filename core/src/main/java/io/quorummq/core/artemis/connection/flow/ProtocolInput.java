@@ -19,6 +19,21 @@ interface ProtocolInput {
     /** Returns whether all complete messages have been routed. */
     boolean isIdle();
 
+    /** Returns whether all complete requests, including commits, have been executed. May be slower than {@link #isIdle}. */
+    default boolean hasExecutedRequests() {
+        return isIdle();
+    }
+
+    /** Returns whether the client may have sent a further frame, without which it would report the last one as failed. */
+    default boolean isRequestIncomplete() {
+        return false;
+    }
+
+    /** Writes the responses that the protocol has buffered, and returns whether none remain. */
+    default boolean flushResponses() {
+        return true;
+    }
+
     /** Returns the number of bytes in incomplete frames or messages. */
     long partialBytes();
 

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -65,6 +66,9 @@ final class ReadThrottle extends ChannelDuplexHandler {
 
     private boolean isCheckScheduled;
 
+    private boolean hasUnflushed;
+    private volatile long lastFlushNanos;
+
     ReadThrottle(
             Channel channel,
             BooleanSupplier isLoggedIn,
@@ -76,6 +80,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
         this.input = input;
         this.memory = memory;
         this.nanoTicker = nanoTicker;
+        this.lastFlushNanos = nanoTicker.getAsLong();
     }
 
     ProtocolInput input() {
@@ -123,6 +128,27 @@ final class ReadThrottle extends ChannelDuplexHandler {
         } else {
             context.read();
         }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object data, ChannelPromise promise) {
+        // TLS writes an empty buffer for each flush.
+        hasUnflushed |= !(data instanceof ByteBuf bytes) || bytes.isReadable();
+        var unused = context.write(data, promise);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        if (hasUnflushed) {
+            hasUnflushed = false;
+            lastFlushNanos = nanoTicker.getAsLong();
+        }
+        context.flush();
+    }
+
+    /** Returns the time since data was last sent to the client. May be called from any thread. */
+    Duration sinceLastFlush() {
+        return Duration.ofNanos(nanoTicker.getAsLong() - lastFlushNanos);
     }
 
     @Override

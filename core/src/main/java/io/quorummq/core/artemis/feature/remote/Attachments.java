@@ -146,7 +146,7 @@ final class Attachments {
                             context.owners().shardsMatching(queue.getAddress().toString()))) {
                         watchShards(parts);
                     } else {
-                        client.disconnect("a split has changed the shards of " + queue.getAddress());
+                        client.drainAndDisconnect("a split has changed the shards of " + queue.getAddress());
                     }
                 }));
     }
@@ -209,7 +209,7 @@ final class Attachments {
         }
         var unused = detach();
         if (source.hasUnsettled() || request.isBrowser() || isNonDestructive || !queue.isDurable()) {
-            client.disconnect("shard " + source.owner().link().peer() + " of its queue " + queue.getName()
+            client.drainAndDisconnect("shard " + source.owner().link().peer() + " of its queue " + queue.getName()
                     + " has become unavailable");
         } else {
             attachAfter(RETRY_PERIOD);

@@ -42,8 +42,9 @@ sealed interface Frame {
      *
      * @param count its delivery count, which only the connection's shard can tell
      * @param isRefused whether the consumer must not get it again
+     * @param isFlagged whether an application may have seen it, whatever its count
      */
-    record Released(long delivery, int count, boolean isRefused) {}
+    record Released(long delivery, int count, boolean isRefused, boolean isFlagged) {}
 
     // From the connection's shard to the owner
 
@@ -118,6 +119,7 @@ sealed interface Frame {
      *
      * @param recalls the number of recalls that the owner had seen
      * @param needsNewId whether an OpenWire client would take the message for a duplicate
+     * @param isFlagged whether an application may have seen it, whatever its count
      */
     record Deliver(
             long consumer,
@@ -125,6 +127,7 @@ sealed interface Frame {
             long delivery,
             int count,
             boolean needsNewId,
+            boolean isFlagged,
             MqttShards.Origin origin,
             EncodedMessage message)
             implements Frame {}

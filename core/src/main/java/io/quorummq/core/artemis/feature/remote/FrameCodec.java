@@ -130,13 +130,11 @@ final class FrameCodec {
                         writeList(out, frame.deliveries(), one -> {
                             out.writeLong(one.delivery());
                             out.writeInt(one.count());
-                            out.writeBoolean(one.isRefused());
+                            out.writeByte(bits(one.isRefused(), one.isFlagged()));
                         });
                     },
                     in -> new Release(
-                            in.readLong(),
-                            Outcome.valueOf(in.readUTF()),
-                            readList(in, one -> new Released(one.readLong(), one.readInt(), one.readBoolean())))),
+                            in.readLong(), Outcome.valueOf(in.readUTF()), readList(in, FrameCodec::readReleased))),
             new Layout<>(
                     Acknowledge.class,
                     (frame, out) -> {
@@ -172,19 +170,12 @@ final class FrameCodec {
                         out.writeInt(frame.recalls());
                         out.writeLong(frame.delivery());
                         out.writeInt(frame.count());
-                        out.writeBoolean(frame.needsNewId());
+                        out.writeByte(bits(frame.needsNewId(), frame.isFlagged()));
                         out.writeLong(frame.origin().queueId());
                         out.writeLong(frame.origin().messageId());
                         frame.message().writeTo(out);
                     },
-                    in -> new Deliver(
-                            in.readLong(),
-                            in.readInt(),
-                            in.readLong(),
-                            in.readInt(),
-                            in.readBoolean(),
-                            new MqttShards.Origin(in.readLong(), in.readLong()),
-                            EncodedMessage.readFrom(in))),
+                    FrameCodec::readDeliver),
             new Layout<>(
                     EndOfQueue.class,
                     (frame, out) -> {
@@ -222,6 +213,36 @@ final class FrameCodec {
     static Frame decode(byte[] bytes) {
         return BinaryFormat.read(
                 bytes, in -> LAYOUTS.get(in.readByte()).reader().decode(in));
+    }
+
+    /** Below feature level 6, nodes read this byte as one boolean, so the second must be false. */
+    private static int bits(boolean first, boolean second) {
+        return (first ? 1 : 0) | (second ? 2 : 0);
+    }
+
+    private static Released readReleased(DataInputStream in) throws IOException {
+        var delivery = in.readLong();
+        var count = in.readInt();
+        var bits = in.readByte();
+        return new Released(delivery, count, (bits & 1) != 0, (bits & 2) != 0);
+    }
+
+    private static Deliver readDeliver(DataInputStream in) throws IOException {
+        var consumer = in.readLong();
+        var recalls = in.readInt();
+        var delivery = in.readLong();
+        var count = in.readInt();
+        var bits = in.readByte();
+        var origin = new MqttShards.Origin(in.readLong(), in.readLong());
+        return new Deliver(
+                consumer,
+                recalls,
+                delivery,
+                count,
+                (bits & 1) != 0,
+                (bits & 2) != 0,
+                origin,
+                EncodedMessage.readFrom(in));
     }
 
     /** Keeps every character, and has no limit of 64 KB. */

@@ -96,6 +96,11 @@ final class Link {
         return hasTimedOut;
     }
 
+    /** Returns whether the other end has processed all frames so far. */
+    synchronized boolean isFlushed() {
+        return !isSending;
+    }
+
     /** Sends a frame unless the link is closed. */
     void send(Frame frame) {
         enqueue(FrameCodec.encode(frame), 0);

@@ -4,7 +4,9 @@ package io.quorummq.core.artemis.feature.remote;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.artemis.storage.StorageOperation;
@@ -43,7 +45,7 @@ final class OwnerConsumer {
     private final RemoteContext context;
     private final Link link;
     private final ServerConsumer real;
-    private final Runnable onDetached;
+    private final OwnerSession client;
     private final long messageBytesMax;
     private final NavigableMap<Long, MessageReference> unsettled = new ConcurrentSkipListMap<>();
     private final AtomicLong sentMessages = new AtomicLong();
@@ -56,11 +58,11 @@ final class OwnerConsumer {
     private long lastDelivery;
     private boolean isDetached;
 
-    OwnerConsumer(RemoteContext context, Link link, ServerConsumer real, Runnable onDetached) {
+    OwnerConsumer(RemoteContext context, Link link, ServerConsumer real, OwnerSession client) {
         this.context = context;
         this.link = link;
         this.real = real;
-        this.onDetached = onDetached;
+        this.client = client;
         this.messageBytesMax = context.outboxes().messageBytesMax();
     }
 
@@ -68,14 +70,22 @@ final class OwnerConsumer {
         return real;
     }
 
+    OwnerSession client() {
+        return client;
+    }
+
+    boolean hasUnsettled() {
+        return !unsettled.isEmpty();
+    }
+
     boolean hasCredit() {
-        return sentMessages.get() < messageLimit && sentBytes.get() < byteLimit;
+        return !context.isDraining() && sentMessages.get() < messageLimit && sentBytes.get() < byteLimit;
     }
 
     /** Returns whether there is credit for the message that the queue is about to deliver. */
     boolean offer(MessageReference ref) {
         wasOffered = true;
-        if (!hasCredit()) {
+        if (!hasCredit() || !DeliveryPermit.of(real).admits(ref)) {
             return false;
         }
         offered = ref;
@@ -122,7 +132,8 @@ final class OwnerConsumer {
         sentMessages.incrementAndGet();
         sentBytes.addAndGet(encoded.size());
         var origin = new MqttShards.Origin(real.getQueue().getID(), ref.getMessageID());
-        return new Frame.Deliver(real.getID(), recalls.get(), lastDelivery, count, needsNewId, origin, encoded);
+        return new Frame.Deliver(
+                real.getID(), recalls.get(), lastDelivery, count, needsNewId, context.sendsFlag(ref), origin, encoded);
     }
 
     void onEndOfQueue() {
@@ -155,6 +166,14 @@ final class OwnerConsumer {
         }
     }
 
+    /** Takes back all deliveries, any of which may have reached the application, and closes the real consumer. */
+    void onLinkLost() throws Exception {
+        real.setStarted(false);
+        unsettled.values().forEach(RedeliveredFlag::set);
+        recall(0);
+        detach();
+    }
+
     /** Runs delivery rounds until one finds no credit or no message. Paged messages are read first, on the queue's executor. */
     CompletableFuture<Void> flush() {
         var flushed = new CompletableFuture<Void>();
@@ -169,15 +188,15 @@ final class OwnerConsumer {
         if (real.isBrowseOnly() && !real.isClosed()) {
             real.promptDelivery();
         }
-        queue.getExecutor()
-                .execute(() -> queue.getExecutor().execute(() -> {
-                    ReadyListener nextRound = () -> flush(flushed, roundsLeft - 1);
-                    if (!wasOffered || !hasCredit() || roundsLeft == 0) {
-                        flushed.complete(null);
-                    } else if (link.isWritable(nextRound)) {
-                        nextRound.readyForWriting();
-                    }
-                }));
+        Runnable endRound = () -> DeliveryPermit.of(real).afterHeldDeliveries(() -> {
+            ReadyListener nextRound = () -> flush(flushed, roundsLeft - 1);
+            if (!wasOffered || !hasCredit() || roundsLeft == 0) {
+                flushed.complete(null);
+            } else if (link.isWritable(nextRound)) {
+                nextRound.readyForWriting();
+            }
+        });
+        queue.getExecutor().execute(() -> queue.getExecutor().execute(endRound));
     }
 
     /** Removes a delivery from the consumer. The result is empty if it was settled, or Artemis has closed the consumer. */
@@ -215,6 +234,9 @@ final class OwnerConsumer {
             }
             take(released.delivery()).ifPresent(ref -> {
                 ref.setDeliveryCount(released.count());
+                if (released.isFlagged()) {
+                    RedeliveredFlag.set(ref);
+                }
                 if (released.isRefused() && !isDetached) {
                     ConsumerRejections.reject(real, ref);
                 }
@@ -259,7 +281,7 @@ final class OwnerConsumer {
         unsettled.values().retainAll(held);
         isDetached = true;
         real.close(false);
-        onDetached.run();
+        client.onDetached(real.getID());
     }
 
     /** Returns whether the connection's shard has nothing left to say about this consumer. */

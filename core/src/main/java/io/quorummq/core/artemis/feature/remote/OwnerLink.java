@@ -6,15 +6,20 @@ import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Poller;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
@@ -29,6 +34,10 @@ import org.slf4j.LoggerFactory;
 final class OwnerLink implements Link.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerLink.class);
     private static final int BATCH_DELIVERIES_MAX = 1_000;
+    private static final Duration DRAIN_POLL_PERIOD = Duration.ofMillis(5);
+
+    /** A client that settles its messages this soon after the start of a drain keeps its connection. */
+    private static final Duration SETTLING_TIME = Duration.ofMillis(100);
 
     private final RemoteContext context;
     private final Branches branches;
@@ -45,6 +54,11 @@ final class OwnerLink implements Link.Listener {
     private final List<Frame.Acknowledge> batch = new ArrayList<>();
 
     private final List<Taken> batched = new ArrayList<>();
+
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    /** The clients that are being disconnected because this engine stops. */
+    private final Set<OwnerSession> dismissed = new HashSet<>();
 
     private record Taken(Frame.DeliveryId id, OwnerConsumer consumer, MessageReference ref) {}
 
@@ -74,6 +88,38 @@ final class OwnerLink implements Link.Listener {
         return executor;
     }
 
+    /**
+     * Completes when the clients that have unsettled messages are gone and all commits are answered. The loss of the link
+     * would disconnect those clients too, but in the middle of their requests.
+     */
+    CompletableFuture<Void> drain() {
+        var drained = new CompletableFuture<Void>();
+        var begun = System.nanoTime();
+        context.execute(executor, () -> checkDrain(begun, drained));
+        return drained;
+    }
+
+    private void checkDrain(long begun, CompletableFuture<Void> drained) {
+        var holders = consumers.values().stream()
+                .filter(OwnerConsumer::hasUnsettled)
+                .map(OwnerConsumer::client)
+                .filter(client -> !client.isClientGone())
+                .toList();
+        if (link.isClosed() || (holders.isEmpty() && unanswered.get() == 0 && link.isFlushed())) {
+            drained.complete(null);
+            return;
+        }
+        if (Poller.SYSTEM.since(begun).compareTo(SETTLING_TIME) >= 0) {
+            for (var client : holders) {
+                if (dismissed.add(client)) {
+                    client.connection()
+                            .disconnectClient("shard " + context.shard() + " of one of its queues is stopping");
+                }
+            }
+        }
+        context.after(DRAIN_POLL_PERIOD, () -> context.execute(executor, () -> checkDrain(begun, drained)));
+    }
+
     @Override
     public void onFrame(Frame frame) throws Exception {
         if (frame instanceof Frame.Acknowledge acknowledge && acknowledge.transaction() == 0) {
@@ -88,8 +134,12 @@ final class OwnerLink implements Link.Listener {
         } else if (frame instanceof Frame.Recall recall) {
             withConsumer(recall.consumer(), consumer -> consumer.recall(recall.lastDelivery()));
         } else if (frame instanceof Frame.Release release) {
-            logFailure(context.write(
-                    () -> withConsumer(release.consumer(), consumer -> consumer.release(release, unconvertible))));
+            logFailure(context.write(() -> withConsumer(release.consumer(), consumer -> {
+                // The stop returns these messages without counting a delivery attempt.
+                if (!dismissed.contains(consumer.client())) {
+                    consumer.release(release, unconvertible);
+                }
+            })));
         } else if (frame instanceof Frame.Flush flush) {
             var consumer = consumers.get(flush.consumer());
             respond(flush.call(), consumer == null ? CompletableFuture.completedFuture(null) : consumer.flush());
@@ -109,7 +159,10 @@ final class OwnerLink implements Link.Listener {
 
     private void onClientFrame(Frame frame) {
         if (frame instanceof Frame.Open open) {
-            clients.put(open.client(), new OwnerSession(context, link, open));
+            // A client that has reconnected during a drain must wait for the next leader.
+            if (!context.isDraining()) {
+                clients.put(open.client(), new OwnerSession(context, link, open));
+            }
         } else if (frame instanceof Frame.Close close) {
             Optional.ofNullable(clients.remove(close.client())).ifPresent(OwnerSession::close);
         } else if (frame instanceof Frame.Request request) {
@@ -143,9 +196,10 @@ final class OwnerLink implements Link.Listener {
     private void serve(long call, long number, ClientWork work) {
         var client = clients.get(number);
         if (client == null) {
-            respond(
-                    call,
-                    CompletableFuture.failedFuture(new ActiveMQIllegalStateException("the connection is closed")));
+            var reason = context.isDraining()
+                    ? ShardUnavailableException.of(context.shard())
+                    : new ActiveMQIllegalStateException("the connection is closed");
+            respond(call, CompletableFuture.failedFuture(reason));
             return;
         }
         client.executor().execute(() -> {
@@ -157,7 +211,11 @@ final class OwnerLink implements Link.Listener {
     }
 
     private void respond(long call, CompletableFuture<Void> work) {
-        BackgroundTasks.whenDone(work, (done, failure) -> link.send(response(call, List.of(), failure)));
+        unanswered.incrementAndGet();
+        BackgroundTasks.whenDone(work, (done, failure) -> {
+            link.send(response(call, List.of(), failure));
+            unanswered.decrementAndGet();
+        });
     }
 
     private Frame response(long call, List<String> values, @Nullable Throwable failure) {
@@ -274,10 +332,7 @@ final class OwnerLink implements Link.Listener {
             return;
         }
         for (var consumer : consumers.values()) {
-            logFailure(context.write(() -> {
-                consumer.recall(0);
-                consumer.detach();
-            }));
+            logFailure(context.write(consumer::onLinkLost));
         }
         consumers.clear();
         clients.values().forEach(OwnerSession::close);

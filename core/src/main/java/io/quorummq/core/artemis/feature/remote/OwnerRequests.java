@@ -78,6 +78,11 @@ record OwnerRequests(RemoteContext context, OwnerSession client) {
 
     /** Creates a queue, and if {@code mayExist} is true accepts one with the same address and filter instead. */
     private void createQueue(QueueConfiguration queue, boolean mayExist) throws Exception {
+        if (queue.isTemporary() && context.server().locateQueue(queue.getName()) != null) {
+            // The client may be restoring a subscription that is about to be deleted with its previous connection.
+            RemoteClient.block(
+                    context, context.afterCleanups(client.connection().account()));
+        }
         var found = client.session().executeQueueQuery(requireOwn(queue).getName());
         if (!(mayExist
                 && found.isExists()

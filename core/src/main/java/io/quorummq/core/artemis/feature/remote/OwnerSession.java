@@ -2,13 +2,17 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.Accounts;
+import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.thread.BackgroundTasks;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -29,6 +33,7 @@ final class OwnerSession implements SessionCallback {
     private final ArtemisExecutor executor;
     private final DelegatedConnection connection;
     private final boolean isJms;
+    private final CompletableFuture<Void> cleanedUp = new CompletableFuture<>();
     private final Map<Long, OwnerConsumer> consumers = new ConcurrentHashMap<>();
     private @Nullable ServerSession session;
     private volatile boolean isClientGone;
@@ -106,12 +111,16 @@ final class OwnerSession implements SessionCallback {
                         request.isBrowser(),
                         false,
                         -1);
-        var consumer = new OwnerConsumer(context, link, real, () -> onDetached(request.consumer()));
+        var consumer = new OwnerConsumer(context, link, real, this);
         consumers.put(request.consumer(), consumer);
         return consumer;
     }
 
-    private void onDetached(long consumer) {
+    boolean isClientGone() {
+        return isClientGone;
+    }
+
+    void onDetached(long consumer) {
         consumers.remove(consumer);
         if (isClientGone) {
             close();
@@ -121,9 +130,14 @@ final class OwnerSession implements SessionCallback {
     /** Ends the session once its consumers have been detached. */
     void close() {
         isClientGone = true;
+        context.addCleanup(connection, cleanedUp);
         context.execute(executor, () -> {
             if ((consumers.isEmpty() || link.isClosed()) && !connection.isDestroyed()) {
                 connection.onClosed();
+                BackgroundTasks.whenDone(
+                        ClientConnections.afterTemporaryQueueDeletions(
+                                context.server(), session == null ? List.of() : List.of(session.getSessionExecutor())),
+                        (done, failure) -> cleanedUp.complete(null));
                 if (session != null) {
                     var ended = session;
                     BackgroundTasks.logFailure(
@@ -164,6 +178,7 @@ final class OwnerSession implements SessionCallback {
     /** Artemis cancels deliveries here only when this engine stops or a delivery fails, which is an attempt for that message. */
     @Override
     public boolean updateDeliveryCountAfterCancel(ServerConsumer consumer, MessageReference ref, boolean failed) {
+        RedeliveredFlag.set(ref);
         if (!DeliveryAttemptTracker.isCharged(consumer, ref)) {
             ref.decrementDeliveryCount();
         }

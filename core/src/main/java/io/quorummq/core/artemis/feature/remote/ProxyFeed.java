@@ -237,7 +237,8 @@ final class ProxyFeed {
             if (settle(ref)) {
                 var isRefused = consumer != null && ConsumerRejections.hasRejected(consumer, ref);
                 frames.computeIfAbsent(Map.entry(ref.source(), ref.outcome()), first -> new ArrayList<>())
-                        .add(new Frame.Released(ref.id().delivery(), ref.getDeliveryCount(), isRefused));
+                        .add(new Frame.Released(
+                                ref.id().delivery(), ref.getDeliveryCount(), isRefused, context.sendsFlag(ref)));
             }
         }
         frames.forEach((key, released) -> {

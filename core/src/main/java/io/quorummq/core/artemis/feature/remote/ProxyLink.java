@@ -103,7 +103,8 @@ final class ProxyLink implements Link.Listener {
         } else if (frame instanceof Frame.QueueDeleted deleted) {
             withAttachment(deleted.consumer(), attachment -> attachment.feed().onQueueDeleted(attachment));
         } else if (frame instanceof Frame.Disconnect request) {
-            Optional.ofNullable(clients.get(request.client())).ifPresent(client -> client.disconnect(request.reason()));
+            Optional.ofNullable(clients.get(request.client()))
+                    .ifPresent(client -> client.drainAndDisconnect(request.reason()));
         } else {
             throw new IllegalArgumentException(
                     "unexpected frame " + frame.getClass().getSimpleName());
@@ -132,8 +133,8 @@ final class ProxyLink implements Link.Listener {
     @Override
     public void onClosed() {
         clientsWithTemporaryQueues()
-                .forEach(client ->
-                        client.disconnect("its non-durable subscription on shard " + link.peer() + " was lost"));
+                .forEach(client -> client.drainAndDisconnect(
+                        "its non-durable subscription on shard " + link.peer() + " was lost"));
         attachments.values().forEach(attachment -> attachment.feed().onLinkLost(attachment));
         for (var number : List.copyOf(calls.keySet())) {
             Optional.ofNullable(calls.remove(number))

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
@@ -29,6 +30,9 @@ final class ProxyReference extends MessageReferenceImpl {
         this.memory = new AtomicInteger(message.getMemoryEstimate());
         // The consumer counts this delivery again, and a browser never counts one.
         setDeliveryCount(source.feed().isBrowser() ? frame.count() : frame.count() - 1);
+        if (frame.isFlagged()) {
+            RedeliveredFlag.set(this, origin.messageId());
+        }
         if (frame.needsNewId()) {
             OpenWireDuplicateBypass.requireNewId(this);
         }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.TransactionProperty;
+import io.quorummq.core.artemis.extension.WriteCompletion;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.util.ArrayList;
@@ -16,9 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import javax.transaction.xa.XAException;
-import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
@@ -140,7 +139,7 @@ final class RemoteAcks extends TransactionOperationAbstract {
         tx.afterWired(() -> {
             storage.setContext(ofClient);
             context.responses().hold(ofClient, ended);
-            own.executeOnCompletion(new Completion(ended));
+            own.executeOnCompletion(new WriteCompletion(ended));
             afterVotes(
                     vote(isOnePhase),
                     !isOnePhase,
@@ -287,18 +286,5 @@ final class RemoteAcks extends TransactionOperationAbstract {
     @Override
     public void afterCommit(Transaction same) {
         decisions.end(id, decision);
-    }
-
-    /** Completes a future when the writes of an operation context are durable. */
-    private record Completion(CompletableFuture<Void> durable) implements IOCallback {
-        @Override
-        public void done() {
-            durable.complete(null);
-        }
-
-        @Override
-        public void onError(int code, String message) {
-            durable.completeExceptionally(ActiveMQExceptionType.createException(code, message));
-        }
     }
 }

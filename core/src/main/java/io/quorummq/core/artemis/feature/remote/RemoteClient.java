@@ -173,6 +173,10 @@ final class RemoteClient {
         context.disconnect(connection, reason);
     }
 
+    void drainAndDisconnect(String reason) {
+        context.drainAndDisconnect(connection, reason);
+    }
+
     void close() {
         isClosed = true;
         shared.links().forget(this);

@@ -2,22 +2,29 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Futures;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,9 +40,11 @@ final class RemoteContext {
     private final DeferredResponses responses;
     private final LinkTransport loopback;
     private final AtomicLong numbers = new AtomicLong();
+    private final Map<DelegatedConnection, CompletableFuture<Void>> cleanups = new ConcurrentHashMap<>();
     private final Set<RemotingConnection> closed =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private volatile @Nullable LinkTransport transport;
+    private volatile boolean isDraining;
     private volatile boolean isStopping;
     private @Nullable CompletableFuture<Void> idsReserved;
 
@@ -58,6 +67,11 @@ final class RemoteContext {
 
     EngineContext engine() {
         return engine;
+    }
+
+    /** Returns whether a frame carries the redelivered flag for this message. */
+    boolean sendsFlag(MessageReference ref) {
+        return RedeliveredFlag.isSet(ref) && engine.part(SeenEngine.class).isEnabled();
     }
 
     TenantResolver owners() {
@@ -87,6 +101,15 @@ final class RemoteContext {
 
     boolean isEnabled() {
         return transport != null && engine.level().allows(FeatureLevel.REMOTE_CONSUMERS);
+    }
+
+    /** Returns whether the engine is about to stop, and delivers nothing more to other shards. */
+    boolean isDraining() {
+        return isDraining;
+    }
+
+    void drain() {
+        isDraining = true;
     }
 
     boolean isStopping() {
@@ -179,9 +202,35 @@ final class RemoteContext {
                 "closing the connection from " + connection.getRemoteAddress());
     }
 
+    /** Works like {@link #disconnect}, but first answers the requests that the connection has in progress. */
+    void drainAndDisconnect(RemotingConnection connection, String reason) {
+        var drain = ConnectionDrain.of(connection);
+        if (drain.isEmpty() || isStopping) {
+            disconnect(connection, reason);
+        } else if (connection.getTransportConnection().isOpen() && closed.add(connection)) {
+            LOG.info("Closing the connection from {}, because {}", connection.getRemoteAddress(), reason);
+            drain.get().start();
+        }
+    }
+
     /** Returns whether {@link #disconnect} has closed the connection. */
     boolean hasClosed(RemotingConnection connection) {
         return closed.contains(connection);
+    }
+
+    /** Records that a client of another shard has gone, and that its temporary queues last until the future completes. */
+    void addCleanup(DelegatedConnection client, CompletableFuture<Void> finished) {
+        if (cleanups.put(client, finished) == null) {
+            BackgroundTasks.whenDone(finished, (done, never) -> cleanups.remove(client));
+        }
+    }
+
+    /** Completes when the temporary queues of the user's closed connections to other shards have been deleted. */
+    CompletableFuture<?> afterCleanups(String account) {
+        return Futures.allOf(cleanups.entrySet().stream()
+                .filter(cleanup -> cleanup.getKey().account().equals(account))
+                .map(Map.Entry::getValue)
+                .toList());
     }
 
     interface Writes {

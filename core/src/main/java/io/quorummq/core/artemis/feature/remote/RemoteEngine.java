@@ -235,6 +235,13 @@ public final class RemoteEngine implements EnginePart {
         return CompletableFuture.completedFuture(new byte[0]);
     }
 
+    /** Prepares a planned stop, and completes when no client of another shard depends on a response from this engine. */
+    public synchronized CompletableFuture<Void> drain() {
+        context.drain();
+        return CompletableFuture.allOf(
+                served.values().stream().map(OwnerLink::drain).toArray(CompletableFuture[]::new));
+    }
+
     @Override
     public synchronized void close() {
         context.stop();

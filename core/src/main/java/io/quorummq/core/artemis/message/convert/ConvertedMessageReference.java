@@ -23,6 +23,10 @@ public final class ConvertedMessageReference extends GroupFirstMessageReference 
         this.shown = shown;
     }
 
+    MessageReference stored() {
+        return stored;
+    }
+
     @Override
     public Message getMessage() {
         var form = shown;

@@ -25,6 +25,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final DeliveryMemory conversions;
     private final OpenWireDuplicateBypass duplicates;
     private final DeliveryConverter form;
+    private final OrderlyRelease orderly;
     private final BrowserEndMarkers browserEnds = new BrowserEndMarkers();
 
     /**
@@ -47,6 +48,7 @@ public final class ConvertingCallback implements SessionCallback {
         this.session = session;
         this.setAside = setAside;
         this.attempts = attempts;
+        this.orderly = new OrderlyRelease(session, conversions.transport());
         this.form = session instanceof AMQPSessionCallback
                 ? new AmqpDeliveryConverter()
                 : new OpenWireDeliveryConverter(new CoreDeliveryConverter(ids), ids);
@@ -58,6 +60,18 @@ public final class ConvertingCallback implements SessionCallback {
             return 0;
         }
         var stored = ref.getMessage();
+        if (deliveryCount == 0 && !consumer.isBrowseOnly() && BrowserEndMarkers.isMarker(stored)) {
+            DeliveryPermit.of(consumer).afterHeldDeliveries(() -> {
+                if (!consumer.isClosed()) {
+                    deliver(ref, stored, consumer, 0);
+                }
+            });
+            return 0;
+        }
+        return deliver(ref, stored, consumer, RedeliveredFlag.shownCount(ref, consumer, deliveryCount));
+    }
+
+    private int deliver(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
         return conversions.deliver(consumer, stored, session, () -> send(ref, stored, consumer, deliveryCount));
     }
 
@@ -65,8 +79,12 @@ public final class ConvertingCallback implements SessionCallback {
         var isOpenWire = WireFormat.of(consumer) == WireFormat.OPENWIRE;
         MessageReference shown;
         try {
+            var converted = form.of(stored, consumer);
+            if (isOpenWire && deliveryCount > ref.getDeliveryCount()) {
+                converted = OpenWireDeliveryConverter.exemptFromRedeliveryLimit(stored, converted);
+            }
             shown = duplicates.forDelivery(
-                    convertedReference(ref, stored, form.of(stored, consumer)), consumer, session);
+                    RedeliveredReference.showing(ref, stored, converted, deliveryCount), consumer, session);
             if (isOpenWire) {
                 OpenWireDispatcher.requireEncodable(shown, consumer, session);
             }
@@ -95,7 +113,10 @@ public final class ConvertingCallback implements SessionCallback {
         var stored = (ICoreMessage) ref.getMessage();
         var head = CoreMessageCopier.withoutFalseMarks(stored, CoreMessageCopier::head);
         return session.sendLargeMessage(
-                convertedReference(ref, stored, DeliveryModes.head(head)), consumer, bodySize, deliveryCount);
+                convertedReference(ref, stored, DeliveryModes.head(head)),
+                consumer,
+                bodySize,
+                RedeliveredFlag.shownCount(ref, consumer, deliveryCount));
     }
 
     @Override
@@ -103,6 +124,9 @@ public final class ConvertingCallback implements SessionCallback {
         // An OpenWire client reports which messages its application received, unless it disconnected abruptly. The
         // other protocols do not report this.
         var isTried = session.updateDeliveryCountAfterCancel(consumer, ref, failed);
+        if (failed || isTried || !orderly.appliesTo(consumer)) {
+            RedeliveredFlag.set(ref);
+        }
         attempts.onRelease(consumer, ref, failed || isTried);
         return true;
     }
@@ -128,7 +152,9 @@ public final class ConvertingCallback implements SessionCallback {
     @Override
     public boolean hasCredits(ServerConsumer consumer, MessageReference ref) {
         browserEnds.offered(consumer);
-        return session.hasCredits(consumer, ref) && conversions.admits(consumer, ref);
+        return session.hasCredits(consumer, ref)
+                && DeliveryPermit.of(consumer).admits(ref)
+                && conversions.admits(consumer, ref);
     }
 
     @Override
@@ -175,6 +201,7 @@ public final class ConvertingCallback implements SessionCallback {
 
     @Override
     public void close(boolean failed) {
+        orderly.onSessionClosing();
         session.close(failed);
     }
 

@@ -16,6 +16,7 @@ import org.apache.activemq.artemis.reader.MessageUtil;
  */
 record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids) implements DeliveryConverter {
     private static final String CONSUMER = "Consumer.";
+    private static final String REDELIVERY_DELAY = "redeliveryDelay";
     private static final SimpleString INTERNAL = SimpleString.of(InternalProperties.PREFIX);
 
     @Override
@@ -42,6 +43,16 @@ record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids
                         && queue.getName().toString().startsWith(CONSUMER)
                 ? withQueueAddress(queue.getName(), stored, shown)
                 : shown;
+    }
+
+    /**
+     * Keeps the client from dead-lettering a message on arrival because of its {@link RedeliveredFlag}. The client skips that
+     * check for a message with this property, which the redelivery plugin of a Classic broker sets.
+     */
+    static Message exemptFromRedeliveryLimit(Message stored, Message shown) {
+        return shown.containsProperty(REDELIVERY_DELAY)
+                ? shown
+                : mutableCopy(stored, shown).putLongProperty(REDELIVERY_DELAY, 0);
     }
 
     /**

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,10 @@ final class CoordinatorLinkHandler implements ProtonDeliveryHandler {
                 && !current.isDischarged()
                 && !undecided.contains(current)) {
             undecided.add(current);
+        }
+        var input = IncomingFlowControl.amqpInputOf(session.getTransportConnection());
+        if (input != null) {
+            input.onCoordinatorMessage(!undecided.isEmpty());
         }
     }
 

@@ -4,6 +4,9 @@ package io.quorummq.core.artemis.protocol.amqp;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.ConvertedMessageReference;
 import io.quorummq.core.artemis.message.convert.DeliveryMemory;
+import io.quorummq.core.artemis.message.convert.DeliveryPermit;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
+import io.quorummq.core.artemis.message.convert.RedeliveredReference;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -43,6 +46,7 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final SettledAckBatcher acks;
+    private final QpidJmsOutcomes qpid;
     private boolean isAnswerAwaited;
     private boolean isDraining;
     private int creditBefore;
@@ -58,6 +62,7 @@ final class DrainingSender extends ProtonServerSenderContext {
         super(connection, sender, session, session.getSessionSPI());
         this.refusals = refusals;
         this.acks = new SettledAckBatcher(connection, session.getSessionSPI());
+        this.qpid = new QpidJmsOutcomes(sender);
     }
 
     @Override
@@ -72,6 +77,16 @@ final class DrainingSender extends ProtonServerSenderContext {
     @Override
     public void onMessage(Delivery delivery) throws ActiveMQAMQPException {
         var state = delivery.getRemoteState();
+        if (!isClosed() && delivery.getContext() instanceof MessageReference shown) {
+            qpid.inspect(delivery, shown);
+            if (isRejection(state) && qpid.mayRejectForFlag(shown)) {
+                redeliverWithoutFlag(delivery, shown);
+                return;
+            }
+        }
+        if (delivery.getContext() instanceof RedeliveredReference shown) {
+            delivery.setContext(shown.stored()); // A rollback finds the delivery by this reference.
+        }
         if (!isClosed() && state instanceof TransactionalState inTransaction) {
             transaction = (ProtonTransactionImpl)
                     getSessionContext().getSessionSPI().getTransaction(inTransaction.getTxnId(), false);
@@ -84,6 +99,19 @@ final class DrainingSender extends ProtonServerSenderContext {
             acks.commit();
         }
         super.onMessage(delivery);
+    }
+
+    /** Releases a rejected message without counting an attempt. A second rejection cannot be due to the flag, and takes effect. */
+    private void redeliverWithoutFlag(Delivery delivery, MessageReference ref) throws ActiveMQAMQPException {
+        acks.commit();
+        RedeliveredFlag.hideOnce(ref, getBrokerConsumer());
+        try {
+            getSessionContext().getSessionSPI().cancel(getBrokerConsumer(), ref.getMessage(), false);
+        } catch (Exception e) {
+            throw ActiveMQAMQPProtocolMessageBundle.BUNDLE.errorCancellingMessage(
+                    Long.toString(ref.getMessageID()), e.getMessage());
+        }
+        delivery.settle();
     }
 
     @Override
@@ -152,7 +180,9 @@ final class DrainingSender extends ProtonServerSenderContext {
         if (getBrokerConsumer().isBrowseOnly()) {
             getBrokerConsumer().promptDelivery(); // A browser iterates over the queue on its own.
         }
-        queue.getExecutor().execute(() -> queue.getExecutor().execute(() -> connection.runNow(this::afterRound)));
+        var permit = DeliveryPermit.of(getBrokerConsumer());
+        Runnable endRound = () -> permit.afterHeldDeliveries(() -> connection.runNow(this::afterRound));
+        queue.getExecutor().execute(() -> queue.getExecutor().execute(endRound));
     }
 
     private void afterRound() {

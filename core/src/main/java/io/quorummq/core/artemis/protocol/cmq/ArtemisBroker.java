@@ -61,6 +61,7 @@ import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.RequestGate;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.TimingStatistics;
 import io.quorummq.core.queue.UnreadableStatus;
@@ -107,6 +108,7 @@ public final class ArtemisBroker implements Broker {
     private final TopicBroker topics;
     private final Traces traces;
     private final Tenants tenants;
+    private final RequestGate requests = new RequestGate();
 
     public ArtemisBroker(
             ActiveMQServer server,
@@ -156,6 +158,11 @@ public final class ArtemisBroker implements Broker {
     @Override
     public FeatureLevel level() {
         return context.level();
+    }
+
+    @Override
+    public RequestGate requests() {
+        return requests;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.util.ReferenceCountUtil;
 import io.quorummq.core.LineSanitizer;
+import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import org.apache.activemq.artemis.core.io.IOCallback;
@@ -43,6 +44,7 @@ final class PacketWriter {
 
     void followWritesOf(OperationContext session) {
         writes = session;
+        ConnectionDrain.of(channel).ifPresent(drain -> drain.followWritesOf(session));
     }
 
     boolean isOpen() {

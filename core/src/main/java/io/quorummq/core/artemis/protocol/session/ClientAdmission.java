@@ -10,6 +10,8 @@ import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
 import io.quorummq.core.artemis.protocol.amqp.TenantPrefixes;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
+import io.quorummq.core.artemis.protocol.reconnect.ReconnectRegistry;
+import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
@@ -42,6 +44,7 @@ public final class ClientAdmission {
     private final EngineContext context;
     private final CredentialSecurityManager security;
     private final SendPolicy policy;
+    private final ReconnectRegistry reconnects;
     private final Supplier<RequestIdTranslator> requestIds;
     private final Set<Object> counted = ConcurrentHashMap.newKeySet();
 
@@ -56,6 +59,15 @@ public final class ClientAdmission {
         this.context = context;
         this.security = security;
         this.policy = policy;
+        this.reconnects = new ReconnectRegistry(server, context.clock());
+    }
+
+    public ReconnectRegistry reconnects() {
+        return reconnects;
+    }
+
+    ReconnectTokens reconnectTokensOf(ServerSession session) {
+        return new ReconnectTokens(reconnects, session, context.level());
     }
 
     TenantEngine tenants() {
@@ -101,6 +113,7 @@ public final class ClientAdmission {
         if (connection instanceof ActiveMQProtonRemotingConnection) {
             security.checkClientId(user, connection.getClientID(), connection);
         }
+        reconnects.afterLogin(user, connection);
         var tenant = security.tenantOf(user);
         try {
             var usage = tenants().of(tenant);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
 import io.quorummq.core.thread.BackgroundTasks;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
@@ -19,7 +20,10 @@ public record LostConnectionCloser(ActiveMQServer server) implements ActiveMQSer
         if (connection instanceof CoreRemotingConnection
                 && connection.getTransportConnection() instanceof NettyConnection netty) {
             var unused = netty.getChannel().closeFuture().addListener(closed -> {
-                if (connection.isSupportReconnect() && !connection.isDestroyed() && server.isActive()) {
+                if (connection.isSupportReconnect()
+                        && !connection.isDestroyed()
+                        && server.isActive()
+                        && !ConnectionDrain.endsWithEngine(connection)) {
                     BackgroundTasks.logFailure(
                             new ClientCloser(server).closeConnection(connection, "the connection was lost"),
                             "closing the sessions of " + connection.getRemoteAddress());

@@ -124,6 +124,7 @@ record SessionQueueRules(
             throw usage.connection().reportToClient(tooMany);
         } finally {
             admission.tenants().release(address);
+            admission.reconnects().afterCreateDestination(session.getRemotingConnection());
         }
     }
 

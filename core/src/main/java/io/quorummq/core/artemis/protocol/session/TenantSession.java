@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.feature.remote.ConsumerRequest;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
@@ -12,6 +13,7 @@ import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
@@ -30,6 +32,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
@@ -72,6 +75,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final SessionQueueRules queueRules;
     private final SessionSendRules sendRules;
     private final SessionUsage usage;
+    private final ReconnectTokens reconnectTokens;
     private final ResourceManager resources;
     private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
 
@@ -130,6 +134,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.admission = admission;
 
         this.usage = usage;
+        this.reconnectTokens = admission.reconnectTokensOf(this);
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNameResolver(
                 server,
@@ -183,6 +188,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
+        return reconnectTokens.addTo(queryQueue(name), name);
+    }
+
+    private QueueQueryResult queryQueue(SimpleString name) throws Exception {
         var own = names.queue(removePrefix(name));
         queueRules.checkName(own);
         closedConsumers.queried(own);
@@ -272,6 +281,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public Queue createQueue(QueueConfiguration queue) throws Exception {
+        reconnectTokens.redeem(queue);
         var address = names.resolveAddress(queue.getAddress());
         protocol.beforeCreateQueue(queue, address);
         if (address instanceof Remote remote) {
@@ -348,6 +358,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             shardRules.requireLocalQueue(queue.name());
         }
         usage.addConsumer(id);
+        reconnectTokens.beforeCreateConsumer(name);
         if (skipsPermissions || !enforceSecurity) {
             uncheckedConsumers.add(id);
         }
@@ -571,7 +582,16 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public List<Long> acknowledge(long consumer, long message) throws Exception {
-        return runAcknowledgement(() -> super.acknowledge(consumer, message));
+        try {
+            return runAcknowledgement(() -> super.acknowledge(consumer, message));
+        } catch (ActiveMQIllegalStateException unknownMessage) {
+            // After a reconnect, a core client acknowledges its last message. Artemis would only log that as an error.
+            // It has already marked the transaction, if there is one, as rollback-only.
+            if (IncomingFlowControl.ignoresFailedAcks(this)) {
+                return List.of();
+            }
+            throw unknownMessage;
+        }
     }
 
     @Override

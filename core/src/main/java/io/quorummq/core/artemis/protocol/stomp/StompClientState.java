@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
+import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
 import java.util.Optional;
@@ -43,6 +44,7 @@ final class StompClientState {
         this.destinations =
                 new StompDestinations(connection.getManager().getServer(), session.getCoreSession(), options);
         this.transactions = new StompTransactions(connection, artemis, session.getContext());
+        ConnectionDrain.of(connection).ifPresent(drain -> drain.followWritesOf(session.getContext()));
         this.acknowledgements = new StompAckHandler(connection, session, limits);
         this.subscriptions = new StompSubscriptions(connection, artemis, session, destinations, acknowledgements);
         this.frames = new StompMessageFrameFactory(connection, destinations);

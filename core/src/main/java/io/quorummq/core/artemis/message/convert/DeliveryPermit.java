@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+
+/** Holds back a delivery to a client until the next leader would know that it may have happened. */
+public interface DeliveryPermit {
+    /** The permit of browsers, and of consumers whose queue is on another shard. */
+    DeliveryPermit UNLIMITED = new DeliveryPermit() {
+        @Override
+        public boolean admits(MessageReference ref) {
+            return true;
+        }
+
+        @Override
+        public void afterHeldDeliveries(Runnable task) {
+            task.run();
+        }
+    };
+
+    static DeliveryPermit of(ServerConsumer consumer) {
+        return !consumer.isBrowseOnly() && consumer.getQueue() instanceof Source queue ? queue.seen() : UNLIMITED;
+    }
+
+    /**
+     * Returns whether the message may be delivered now, and sets its {@link RedeliveredFlag} if an earlier leader may have
+     * delivered it. Otherwise the queue offers it again later. The caller must hold the queue's monitor.
+     */
+    boolean admits(MessageReference ref);
+
+    /**
+     * Runs a task that would report the queue as empty, once the messages that were held back have been offered again. Must
+     * be called on the queue's executor.
+     */
+    void afterHeldDeliveries(Runnable task);
+
+    /** A queue whose deliveries need a permit. */
+    interface Source {
+        DeliveryPermit seen();
+    }
+}

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.recovery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.control.service.NodeService;
+import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.Shards;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.store.FileName;
+import io.quorummq.replication.store.Generation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that a shard continues from an earlier state, after a restore, a forced promotion or a recovery. Each of those changes
+ * the cluster ID or the generation, which together identify a history. A replicated file has the ID of the current history, and
+ * of the last one that began with a loss.
+ */
+public record ShardHistory(Shards shards, FeatureLevel level) implements NodeService {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardHistory.class);
+    private static final FileName FILE = new FileName("cluster/history");
+    private static final long NO_LOSS = 0;
+
+    /** Records the current history, and returns the ID of the last loss, or 0 if none is known. */
+    public static long lastLoss(LeaderFiles files, UUID cluster, FeatureLevel level) throws IOException {
+        var name = cluster + "/" + Generation.ofIndex(files.appliedIndex());
+        var current = UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getMostSignificantBits();
+        var stored = files.readAll(FILE);
+        if (stored.isPresent() && stored.get().getLong() == current) {
+            return stored.get().getLong();
+        }
+        var loss = stored.isPresent() ? current : NO_LOSS;
+        if (stored.isPresent() || level.allows(FeatureLevel.REDELIVERED_FLAG)) {
+            var bytes = ByteBuffer.allocate(2 * Long.BYTES).putLong(current).putLong(loss);
+            BackgroundTasks.logFailure(files.replace(FILE, bytes.flip()), "recording the history of a shard");
+        }
+        return loss;
+    }
+
+    /** Declares that the files have every write of the previous history, as they do after a switchover. */
+    public static void continueWithoutLoss(LeaderFiles files) throws IOException {
+        var file = files.find(FILE);
+        if (file.isPresent()) {
+            file.get().delete();
+        }
+    }
+
+    @Override
+    public List<PeriodicTask> periodicTasks() {
+        return List.of(new PeriodicTask("record shard histories", this::recordMissing));
+    }
+
+    /** Covers the leaders that started before the feature level was raised. */
+    private void recordMissing() {
+        for (var shard : shards.all()) {
+            var leader = shard.serving();
+            try {
+                if (leader.isPresent() && leader.get().files().find(FILE).isEmpty()) {
+                    var unused = lastLoss(leader.get().files(), shard.cluster(), level);
+                }
+            } catch (IOException fenced) {
+                LOG.debug("Failed to record the history of shard {}; its next leader will", shard.number(), fenced);
+            }
+        }
+    }
+}

@@ -100,4 +100,9 @@ public interface FeatureLevel {
      * enough to make for every message.
      */
     boolean allows(int needed);
+
+    /** Returns whether the cluster was created at the given level or above, and not upgraded to it. */
+    default boolean beganAt(int level) {
+        return allows(level);
+    }
 }

@@ -84,6 +84,11 @@ public final class PluginProperties {
         };
     }
 
+    /** Returns a boolean property that has no fixed default. */
+    public Optional<Boolean> optionalBoolean(String key) {
+        return text(key).map(value -> isTrue(key, false));
+    }
+
     /** Returns a one-line error message that names the property, its invalid value and the allowed values. */
     public String invalidValueMessage(String key, String value, String allowed) {
         return "property '" + key + "' of " + plugin + " is '" + value + "'; allowed: " + allowed;

@@ -43,8 +43,11 @@ final class CmqService implements NodeService {
             TenantPlacement tenants,
             MeterRegistry registry) {
         this.settings = settings;
-        this.drainTimeout = EngineSettings.of(node.configuration().pluginSettings(new QueuePlugin()), node.budget())
-                .drainTimeout();
+        var queueSettings = node.configuration().pluginSettings(new QueuePlugin());
+        this.drainTimeout =
+                queueSettings.getOrDefault(EngineSettings.DRAIN_TIMEOUT_KEY, "").isBlank()
+                        ? RequestRouter.DRAIN_MAX
+                        : EngineSettings.of(queueSettings, node.budget()).drainTimeout();
         this.tenants = tenants;
         var layout = metadata.layout();
         requests = new RequestRouter(

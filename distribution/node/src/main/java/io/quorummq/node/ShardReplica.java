@@ -204,7 +204,7 @@ final class ShardReplica implements ManagedReplica {
     /** A data shard exists only at the level that has shards, whatever this node's replica of shard 0 has applied. */
     private FeatureLevel featureLevel() {
         var level = shared.metadata().level();
-        return shard.number() == 0 ? level : needed -> needed <= FeatureLevel.SHARDS || level.allows(needed);
+        return shard.number() == 0 ? level : level.atLeast(FeatureLevel.SHARDS);
     }
 
     /** Returns the tasks that must run periodically. */

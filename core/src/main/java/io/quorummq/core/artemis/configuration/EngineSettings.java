@@ -14,6 +14,7 @@ import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The limits of the queue features that all protocols share, read from the properties of {@link QueuePlugin}.
@@ -29,6 +30,7 @@ import java.util.Map;
  * @param ageScan the interval between scans for messages that have exceeded their maximum age
  * @param readCoalescing the interval between reads from a streaming client, or zero to read immediately
  * @param drainTimeout how long a planned stop waits until clients have their responses
+ * @param flagsQpidJms whether Qpid JMS gets the redelivered flag without a delivery attempt, or empty for the cluster's default
  * @param pushedBytesMax the maximum backlog per HTTP endpoint, in bytes; beyond it, the oldest messages are
  *     discarded
  * @param rewindDiskMax the maximum disk space for consumed messages retained for replay, across all queues
@@ -48,6 +50,7 @@ public record EngineSettings(
         Duration ageScan,
         Duration readCoalescing,
         Duration drainTimeout,
+        Optional<Boolean> flagsQpidJms,
         long pushedBytesMax,
         long rewindDiskMax,
         long unpagedIdleMessages,
@@ -56,6 +59,8 @@ public record EngineSettings(
         MemoryAlarmSettings alarm,
         ResourceLimits limits,
         MemoryBudget budget) {
+    public static final String DRAIN_TIMEOUT_KEY = "drain-timeout-millis";
+
     /** The settings that apply when {@code broker.xml} specifies none. */
     public static final EngineSettings DEFAULT = of(Map.of());
 
@@ -82,7 +87,8 @@ public record EngineSettings(
                 read.seconds("delay-seconds-max", Duration.ofDays(366), 1, Long.MAX_VALUE),
                 read.seconds("age-scan-seconds", Duration.ofSeconds(1), 1, Long.MAX_VALUE),
                 Duration.ofMillis(read.number("read-coalescing-millis", 5, 0, 100)),
-                Duration.ofMillis(read.number("drain-timeout-millis", 3_000, 200, 10_000)),
+                Duration.ofMillis(read.number(DRAIN_TIMEOUT_KEY, 3_000, 200, 10_000)),
+                read.optionalBoolean("qpid-jms-redelivered-flag"),
                 positiveNumber(read, "pushed-bytes-max", 1L << 30),
                 positiveNumber(read, "rewind-disk-max", 16L << 30),
                 positiveNumber(read, "unpaged-idle-messages", 2_000),

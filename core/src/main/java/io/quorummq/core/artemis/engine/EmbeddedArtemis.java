@@ -187,7 +187,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new QueueRecords(server, queues, creationTimes, unreadable),
                 delivery,
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
-                new SeenEngine(server, context.level(), context.clock()),
+                new SeenEngine(server, context.level(), context.clock(), settings.flagsQpidJms()),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
                 new PluginEngine(server, security.owners()::of, context.budget(), context.clock()),

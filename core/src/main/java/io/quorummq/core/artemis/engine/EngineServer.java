@@ -20,6 +20,7 @@ import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
+import io.quorummq.core.artemis.protocol.amqp.QpidJmsOutcomes;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.protocol.stomp.StompSubscriptions;
 import io.quorummq.core.artemis.queue.CatalogLists;
@@ -37,6 +38,7 @@ import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.delay.DelayAwareMirror;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
+import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
@@ -123,7 +125,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
     private final AbandonedTemporaryAddresses abandonedAddresses = new AbandonedTemporaryAddresses(this);
     private final DeliveryAttemptTracker attempts =
-            new DeliveryAttemptTracker(() -> !isStarted(), LinkFailurePolicy::firstDeliveryFailed);
+            new DeliveryAttemptTracker(() -> !isStarted(), LinkFailurePolicy::firstDeliveryFailed, this::showsFlag);
     private Map<Byte, Consumer<RecordInfo>> recordReaders = Map.of();
     private volatile MessageHookDispatcher hooks = new MessageHookDispatcher(List.of());
 
@@ -516,6 +518,11 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
                 connection.getTransportConnection());
         return new ConvertingCallback(
                 callback, unconvertible, requestIds, attempts, returning::suspend, conversions, duplicates);
+    }
+
+    private boolean showsFlag(ServerConsumer consumer) {
+        return !QpidJmsOutcomes.appliesTo(consumer)
+                || context.part(SeenEngine.class).flagsQpidJms();
     }
 
     /** Returns the tracker of core consumers whose queue was deleted. */

@@ -22,6 +22,7 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
     private final int able;
     private volatile @Nullable FileId read;
     private volatile int inForce = ClusterFeatureLevels.FIRST_LEVEL;
+    private volatile int foundingLevel;
 
     /**
      * Creates the tracker.
@@ -54,17 +55,31 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
         return inForce;
     }
 
-    /** Returns whether the cluster was created at the given level or above, and not upgraded to it. */
+    @Override
     public boolean beganAt(int level) {
-        return files.text(ClusterFiles.CONFIGURATION)
-                .filter(text -> LastLeaderRecord.of(text).foundingLevel() >= level)
-                .isPresent();
+        return allows(level) && foundingLevel >= level;
     }
 
     private synchronized void read(FileId version) {
         files.text(version).map(LastLeaderRecord::of).ifPresent(last -> {
+            foundingLevel = last.foundingLevel();
             inForce = Math.max(inForce, last.level());
             read = version;
         });
+    }
+
+    /** Returns a view for a caller that knows of a level which this node's replica may not have applied yet. */
+    public FeatureLevel atLeast(int known) {
+        return new FeatureLevel() {
+            @Override
+            public boolean allows(int needed) {
+                return needed <= known || ReplicatedFeatureLevel.this.allows(needed);
+            }
+
+            @Override
+            public boolean beganAt(int level) {
+                return ReplicatedFeatureLevel.this.beganAt(level);
+            }
+        };
     }
 }

@@ -68,7 +68,7 @@ public final class ConvertingCallback implements SessionCallback {
             });
             return 0;
         }
-        return deliver(ref, stored, consumer, RedeliveredFlag.shownCount(ref, consumer, deliveryCount));
+        return deliver(ref, stored, consumer, attempts.shownCount(ref, consumer, deliveryCount));
     }
 
     private int deliver(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
@@ -116,7 +116,7 @@ public final class ConvertingCallback implements SessionCallback {
                 convertedReference(ref, stored, DeliveryModes.head(head)),
                 consumer,
                 bodySize,
-                RedeliveredFlag.shownCount(ref, consumer, deliveryCount));
+                attempts.shownCount(ref, consumer, deliveryCount));
     }
 
     @Override

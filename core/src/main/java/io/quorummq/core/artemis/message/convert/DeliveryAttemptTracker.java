@@ -17,6 +17,7 @@ public final class DeliveryAttemptTracker {
 
     private final BooleanSupplier isNodeEnding;
     private final Predicate<ProtonServerSenderContext> failedAtFirst;
+    private final Predicate<ServerConsumer> showsFlag;
 
     /**
      * Creates the tracker.
@@ -25,8 +26,13 @@ public final class DeliveryAttemptTracker {
      *     counted
      * @param failedAtFirst whether an AMQP client disconnected abruptly while it may have been processing its first
      *     message
+     * @param showsFlag whether a consumer gets the {@link RedeliveredFlag} on a message without an attempt
      */
-    public DeliveryAttemptTracker(BooleanSupplier isNodeEnding, Predicate<ProtonServerSenderContext> failedAtFirst) {
+    public DeliveryAttemptTracker(
+            BooleanSupplier isNodeEnding,
+            Predicate<ProtonServerSenderContext> failedAtFirst,
+            Predicate<ServerConsumer> showsFlag) {
+        this.showsFlag = showsFlag;
         this.isNodeEnding = isNodeEnding;
         this.failedAtFirst = failedAtFirst;
     }
@@ -52,6 +58,11 @@ public final class DeliveryAttemptTracker {
         if (!countsAsAttempt(consumer, ref, failed)) {
             ref.decrementDeliveryCount();
         }
+    }
+
+    /** Returns the delivery count that the consumer gets to see. Must be called once for each delivery. */
+    int shownCount(MessageReference ref, ServerConsumer consumer, int count) {
+        return count == 1 && RedeliveredFlag.isShown(ref, consumer) && showsFlag.test(consumer) ? 2 : count;
     }
 
     private boolean countsAsAttempt(ServerConsumer consumer, MessageReference ref, boolean failed) {

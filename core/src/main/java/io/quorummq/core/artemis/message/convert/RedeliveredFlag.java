@@ -39,13 +39,12 @@ public record RedeliveredFlag(long messageId) {
         consumer.addAttachment(HIDDEN, hidden);
     }
 
-    /** Returns the delivery count that the consumer gets to see. Must be called once for each delivery. */
-    static int shownCount(MessageReference ref, ServerConsumer consumer, int count) {
+    /** Returns whether this delivery has the flag, and ends the effect of {@link #hideOnce}. */
+    static boolean isShown(MessageReference ref, ServerConsumer consumer) {
         var flag = ref.getProtocolData(RedeliveredFlag.class);
-        if (flag == null || count != 1 || consumer.isBrowseOnly()) {
-            return count;
-        }
-        return consumer.getAttachment(HIDDEN) instanceof Hidden hidden && hidden.flags.remove(flag) ? 1 : 2;
+        return flag != null
+                && !consumer.isBrowseOnly()
+                && !(consumer.getAttachment(HIDDEN) instanceof Hidden hidden && hidden.flags.remove(flag));
     }
 
     private record Hidden(Set<RedeliveredFlag> flags) {}

@@ -4,7 +4,9 @@ package io.quorummq.core.artemis.protocol.amqp;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.RedeliveredReference;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Released;
 import org.apache.qpid.proton.amqp.transaction.TransactionalState;
@@ -12,14 +14,23 @@ import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.Sender;
 
 /** Interprets the outcomes on one link that Qpid JMS chooses by itself, as far as they concern the {@link RedeliveredFlag}. */
-final class QpidJmsOutcomes {
+public final class QpidJmsOutcomes {
     private final boolean isQpidJms;
     private boolean isTransacted;
     private boolean acceptsFlag;
 
     QpidJmsOutcomes(Sender link) {
+        isQpidJms = isQpidJms(link);
+    }
+
+    /** Returns whether the consumer's client is Qpid JMS. */
+    public static boolean appliesTo(ServerConsumer consumer) {
+        return consumer.getProtocolContext() instanceof ProtonServerSenderContext link && isQpidJms(link.getSender());
+    }
+
+    private static boolean isQpidJms(Sender link) {
         var client = link.getSession().getConnection().getRemoteProperties();
-        isQpidJms = client != null && "QpidJMS".equals(client.get(AmqpSupport.PRODUCT));
+        return client != null && "QpidJMS".equals(client.get(AmqpSupport.PRODUCT));
     }
 
     /** Must be called for each outcome before it is applied. */

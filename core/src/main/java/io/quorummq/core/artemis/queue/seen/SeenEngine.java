@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -35,6 +36,7 @@ public final class SeenEngine implements EnginePart {
     private final ActiveMQServer server;
     private final FeatureLevel level;
     private final InstantSource clock;
+    private final Optional<Boolean> flagsQpidJms;
     private final SeenJournal journal;
     private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
     private final Map<Long, SeenMessages> queues = new ConcurrentHashMap<>();
@@ -47,7 +49,8 @@ public final class SeenEngine implements EnginePart {
     private long lastLoss;
     private @Nullable ScheduledFuture<?> reviews;
 
-    public SeenEngine(ActiveMQServer server, FeatureLevel level, InstantSource clock) {
+    public SeenEngine(ActiveMQServer server, FeatureLevel level, InstantSource clock, Optional<Boolean> flagsQpidJms) {
+        this.flagsQpidJms = flagsQpidJms;
         this.server = server;
         this.level = level;
         this.clock = clock;
@@ -144,6 +147,14 @@ public final class SeenEngine implements EnginePart {
     /** Returns whether all nodes understand the records and the flag. A record proves that to a node that lags behind. */
     public boolean isEnabled() {
         return hasRecords || level.allows(FeatureLevel.REDELIVERED_FLAG);
+    }
+
+    /**
+     * Returns whether Qpid JMS gets the flag on a message without a delivery attempt. Its redelivery policy can discard such a
+     * message unseen, so the operator of an upgraded cluster has to ask for that.
+     */
+    public boolean flagsQpidJms() {
+        return flagsQpidJms.orElseGet(() -> level.beganAt(FeatureLevel.REDELIVERED_FLAG));
     }
 
     /** Returns whether the message is older than the last restore. A long delay changes its storage ID, but not its visible one. */

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.seen;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.file.FileTrees;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -290,6 +292,37 @@ final class RedeliveredFlagTest {
                 }
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, ' '", "6, false"})
+    void qpidThatDiscardsRedeliveriesLosesNothingWhileItsFlagIsOff(int foundingLevel, String setting) throws Exception {
+        try (var engine = withFlaggedMessage(foundingLevel, setting)) {
+            var factory = new JmsConnectionFactory("amqp://127.0.0.1:" + engine.port()
+                    + "?jms.redeliveryPolicy.maxRedeliveries=0&jms.redeliveryPolicy.outcome=ACCEPTED");
+            try (var context =
+                    factory.createContext(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
+                assertThat(context.createConsumer(context.createQueue(QUEUE)).receive(PATIENCE.toMillis()))
+                        .isNotNull();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CORE, ' '", "AMQP, true"})
+    void upgradedClusterNeedsTheSettingOnlyForQpid(Protocol protocol, String setting) throws Exception {
+        try (var engine = withFlaggedMessage(5, setting)) {
+            assertThat(flags(engine, protocol, 1)).containsExactly(true);
+        }
+    }
+
+    private TestEngine withFlaggedMessage(int foundingLevel, String setting) throws Exception {
+        var engine = TestEngine.with(home, "", EngineSettings.of(Map.of("qpid-jms-redelivered-flag", setting)));
+        engine.upgradedFrom(foundingLevel);
+        send(engine, Protocol.AMQP, 1, 10);
+        hold(engine, Protocol.AMQP, 1);
+        engine.restart();
+        return engine;
     }
 
     @Test

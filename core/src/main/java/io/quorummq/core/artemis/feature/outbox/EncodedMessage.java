@@ -9,11 +9,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
-import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
@@ -43,7 +40,9 @@ public final class EncodedMessage {
 
     public static EncodedMessage of(Message message) throws Exception {
         return new EncodedMessage(
-                message.isLargeMessage(), recordOf(message), message.isLargeMessage() ? bodyOf(message) : new byte[0]);
+                message.isLargeMessage(),
+                recordOf(message),
+                message.isLargeMessage() ? StoredBody.readStored(message) : new byte[0]);
     }
 
     /** Leaves the body of a large message in its file, which must exist as long as the result is used. */
@@ -66,23 +65,6 @@ public final class EncodedMessage {
         var buffer = ActiveMQBuffers.dynamicBuffer(persister.getEncodeSize(head));
         persister.encode(buffer, head);
         return remaining(buffer);
-    }
-
-    /** Returns the body of a core message, or the file of any large message. */
-    static byte[] bodyOf(Message message) throws ActiveMQException {
-        if (!(message instanceof LargeServerMessage large)) {
-            return remaining(message.toCore().getReadOnlyBodyBuffer());
-        }
-        try (var reader = large.getLargeBodyReader()) {
-            reader.open();
-            var body = new byte[Math.toIntExact(reader.getSize())];
-            var read = body.length == 0 ? 0 : reader.readInto(ByteBuffer.wrap(body));
-            if (read != body.length) {
-                throw new ActiveMQIOErrorException(
-                        "read " + read + " of the " + body.length + " bytes of message " + message.getMessageID());
-            }
-            return body;
-        }
     }
 
     private static byte[] remaining(ActiveMQBuffer buffer) {

@@ -3,13 +3,13 @@ package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.RelativeDelay;
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -119,8 +119,8 @@ record Envelope(
     /** Returns the envelope that a message of an outbox contains, or an empty result if it cannot be read. */
     static Optional<Envelope> storedIn(Message message) {
         try {
-            return Optional.of(parse(EncodedMessage.bodyOf(message)));
-        } catch (ActiveMQException | RuntimeException unreadable) {
+            return Optional.of(parse(StoredBody.readStored(message)));
+        } catch (RuntimeException unreadable) {
             return Optional.empty();
         }
     }

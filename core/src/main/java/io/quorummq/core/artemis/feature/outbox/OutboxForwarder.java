@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.OutboxName;
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.memory.ConversionMemory;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -127,10 +127,10 @@ final class OutboxForwarder {
         try {
             var entries = new ArrayList<ForwardBatch.Entry>();
             for (var ref : refs) {
-                entries.add(new ForwardBatch.Entry(ref.getMessageID(), EncodedMessage.bodyOf(ref.getMessage())));
+                entries.add(new ForwardBatch.Entry(ref.getMessageID(), StoredBody.readStored(ref.getMessage())));
             }
             return channel.send(shard, name, sequence(), entries);
-        } catch (ActiveMQException | RuntimeException e) {
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -63,8 +63,10 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         if (content.getType() == Message.OBJECT_TYPE) {
             CoreEncodingValidator.checkBody(Message.OBJECT_TYPE, content.getDataBuffer());
         }
-        return convert(
-                stored, hasUntypedBytes(content) ? CoreMessageCopier.of(content).setType(Message.BYTES_TYPE) : content);
+        // Artemis would measure large bytes through the file handle that all queues share.
+        var isCopied =
+                hasUntypedBytes(content) || (content.isLargeMessage() && content.getType() == Message.BYTES_TYPE);
+        return convert(stored, isCopied ? CoreMessageCopier.of(content).setType(Message.BYTES_TYPE) : content);
     }
 
     private static <S, K> @Nullable Map<K, Object> entries(@Nullable S section, Function<S, Map<K, Object>> value) {

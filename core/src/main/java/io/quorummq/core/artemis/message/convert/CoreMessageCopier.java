@@ -20,8 +20,7 @@ final class CoreMessageCopier {
             return stored.copy();
         }
         var copy = head(stored);
-        var body = stored.getReadOnlyBodyBuffer();
-        copy.getBodyBuffer().writeBytes(body, body.readableBytes());
+        copy.getBodyBuffer().writeBytes(StoredBody.readStored(stored));
         return copy;
     }
 

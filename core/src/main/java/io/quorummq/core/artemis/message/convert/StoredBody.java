@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
@@ -18,7 +19,10 @@ import org.apache.activemq.artemis.core.message.LargeBodyReader;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeBody;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
 
-/** Measures and reads the body of a large or compressed message without loading it. */
+/**
+ * Measures and reads the body of a large or compressed message. Each reader opens the file for itself: the message's own
+ * {@code getReadOnlyBodyBuffer} and {@code getBodyBufferSize} share one handle between all of its queues.
+ */
 public final class StoredBody {
     /** More than any heap holds, and small enough to be multiplied. */
     private static final long SIZE_MAX = 1L << 48;
@@ -76,7 +80,7 @@ public final class StoredBody {
     /** Returns the number of bytes that {@link #open} yields. */
     static long length(Message message) {
         if (message instanceof ICoreMessage core) {
-            return isCompressed(core) ? inflatedBytes(core) : core.getBodyBufferSize();
+            return isCompressed(core) ? inflatedBytes(core) : storedLength(core);
         }
         return message.getWholeMessageSize();
     }
@@ -92,6 +96,27 @@ public final class StoredBody {
                 ? new FileInput(large)
                 : new ByteBufInputStream(
                         message.toCore().getReadOnlyBodyBuffer().byteBuf());
+    }
+
+    /** Returns all bytes of {@link #openStored}. */
+    public static byte[] readStored(Message message) {
+        try (var in = new DataInputStream(openStored(message))) {
+            var bytes = new byte[Math.toIntExact(storedLength(message))];
+            in.readFully(bytes);
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException("failed to read the body of message " + message.getMessageID(), e);
+        }
+    }
+
+    private static long storedLength(Message message) {
+        try {
+            return message instanceof LargeServerMessage large
+                    ? large.getLargeBodyReader().getSize()
+                    : message.toCore().getBodyBufferSize();
+        } catch (ActiveMQException e) {
+            throw new UncheckedIOException(new IOException(e));
+        }
     }
 
     static DataInputStream open(InputStream bytes, boolean isCompressed) {

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.storage.message;
 import io.quorummq.core.artemis.message.convert.BodySections;
 import io.quorummq.core.artemis.message.convert.ConversionCost;
 import io.quorummq.core.artemis.message.convert.JsonValueRenderer;
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
 import io.quorummq.core.memory.ConversionMemory;
 import java.nio.ByteBuffer;
@@ -177,7 +178,7 @@ public record MessageBody(String text, boolean isBase64) {
         if (message instanceof AMQPMessage amqp) {
             return base64(BodySections.read(amqp, MessageBody::remaining));
         }
-        return base64(remaining(message.toCore().getReadOnlyBodyBuffer()));
+        return base64(StoredBody.readStored(message));
     }
 
     private static byte[] remaining(ReadableBuffer buffer) {

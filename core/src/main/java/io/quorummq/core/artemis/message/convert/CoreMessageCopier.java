@@ -30,7 +30,7 @@ final class CoreMessageCopier {
      */
     static ICoreMessage inflated(ICoreMessage stored) {
         if (!StoredBody.isCompressed(stored)) {
-            return stored;
+            return withoutFalseCompression(stored, CoreMessageCopier::of);
         }
         var copy = withoutBody(stored);
         copy.removeProperty(Message.HDR_LARGE_COMPRESSED);
@@ -39,14 +39,19 @@ final class CoreMessageCopier {
         return copy;
     }
 
+    private static ICoreMessage withoutFalseCompression(ICoreMessage stored, UnaryOperator<ICoreMessage> copier) {
+        var compressed = stored.getObjectProperty(Message.HDR_LARGE_COMPRESSED);
+        if (compressed == null || compressed.equals(false) || StoredBody.isCompressed(stored)) {
+            return stored;
+        }
+        var copy = copier.apply(stored);
+        copy.removeProperty(Message.HDR_LARGE_COMPRESSED);
+        return copy;
+    }
+
     /** Returns the message, or a corrected copy if a core client would mistake it for a compressed one or for an end marker. */
     static ICoreMessage withoutFalseMarks(ICoreMessage stored, UnaryOperator<ICoreMessage> copier) {
-        var shown = stored;
-        var compressed = stored.getObjectProperty(Message.HDR_LARGE_COMPRESSED);
-        if (compressed != null && !compressed.equals(false) && !StoredBody.isCompressed(stored)) {
-            shown = copier.apply(shown);
-            shown.removeProperty(Message.HDR_LARGE_COMPRESSED);
-        }
+        var shown = withoutFalseCompression(stored, copier);
         if (stored.containsProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE)
                 && !BrowserEndMarkers.isMarker(stored)) {
             shown = copier.apply(shown);

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.Unpooled;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -11,10 +12,12 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQPropertyConversionException;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.buffers.impl.ChannelBufferWrapper;
 import org.apache.activemq.artemis.core.message.LargeBodyReader;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeBody;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
@@ -107,6 +110,13 @@ public final class StoredBody {
         } catch (IOException e) {
             throw new UncheckedIOException("failed to read the body of message " + message.getMessageID(), e);
         }
+    }
+
+    /** Returns the decompressed body. With a false mark, Artemis would fall back to the shared handle. */
+    public static ActiveMQBuffer read(ICoreMessage message) {
+        return message.isLargeMessage() && !isCompressed(message)
+                ? new ChannelBufferWrapper(Unpooled.wrappedBuffer(readStored(message)))
+                : message.getDataBuffer();
     }
 
     private static long storedLength(Message message) {

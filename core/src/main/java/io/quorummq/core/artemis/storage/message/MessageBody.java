@@ -117,8 +117,7 @@ public record MessageBody(String text, boolean isBase64) {
     // --- core --------------------------------------------------------------------------------------------------------
 
     private static MessageBody ofCore(ICoreMessage message) {
-        // The buffer is decompressed if the client compressed the body.
-        var buffer = message.getDataBuffer();
+        var buffer = StoredBody.read(message);
         if (message.getType() != Message.OBJECT_TYPE) {
             CoreEncodingValidator.checkBody(message.getType(), buffer);
         }

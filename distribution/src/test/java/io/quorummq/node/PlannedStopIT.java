@@ -29,7 +29,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
+import org.apache.activemq.artemis.core.protocol.core.impl.ActiveMQSessionContext;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.NullResponseMessage;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LogEvent;
@@ -71,6 +75,9 @@ final class PlannedStopIT {
             var brokerXml = new BrokerXmlEditor(cluster.home(node).directory());
             brokerXml.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
             brokerXml.replace("timeout.millis:1250", "timeout.millis:3000");
+            brokerXml.replace(
+                    "QueuePlugin\"/>",
+                    "QueuePlugin\"><property key=\"drain-timeout-millis\" value=\"10000\"/></broker-plugin>");
         }
         cluster.start("n1", "n2", "n3");
         await().atMost(PATIENCE)
@@ -165,7 +172,24 @@ final class PlannedStopIT {
                 }
                 return null;
             });
+            if (session instanceof ActiveMQSession core) {
+                confirmed.put(queue, countResponses(core));
+            }
         }
+    }
+
+    /** Counts responses as they arrive, because the Artemis client discards one if its thread is stalled until the close. */
+    private static AtomicLong countResponses(ActiveMQSession session) {
+        var core = (ClientSessionInternal) session.getCoreSession();
+        var channel = ((ActiveMQSessionContext) core.getSessionContext()).getSessionChannel();
+        var count = new AtomicLong();
+        core.getSessionFactory().getServerLocator().addIncomingInterceptor((packet, connection) -> {
+            if (packet instanceof NullResponseMessage && packet.getChannelID() == channel.getID()) {
+                count.incrementAndGet();
+            }
+            return true;
+        });
+        return count;
     }
 
     private void add(String queue, Callable<?> send) {

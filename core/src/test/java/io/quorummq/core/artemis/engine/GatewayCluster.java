@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.engine;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.artemis.gateway.Route;
@@ -29,6 +30,10 @@ public final class GatewayCluster implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final String ALL = acceptor("all", "protocols=CORE,AMQP,STOMP,MQTT");
+    private static final String PATIENT_DRAIN = """
+            <broker-plugins><broker-plugin class-name="io.quorummq.core.artemis.QueuePlugin">
+              <property key="drain-timeout-millis" value="10000"/>
+            </broker-plugin></broker-plugins>""";
     private static final MemoryBudget BUDGET = new MemoryBudget(1L << 30);
 
     private final UUID id = UUID.randomUUID();
@@ -38,6 +43,7 @@ public final class GatewayCluster implements AutoCloseable {
     private final List<Gateway> gateways = new ArrayList<>();
     private final Gateway leader;
     private final Gateway follower;
+    private EngineSettings settings = EngineSettings.DEFAULT;
     private TestEngine engine;
 
     /** Creates a cluster without node certificates. */
@@ -67,7 +73,7 @@ public final class GatewayCluster implements AutoCloseable {
     /** Adds a gateway without a relay port. */
     public Gateway gateway(MemoryBudget budget, String moreAcceptors) throws IOException {
         var xml = "<configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'><acceptors>" + acceptors
-                + moreAcceptors + "</acceptors></core></configuration>";
+                + moreAcceptors + "</acceptors>" + PATIENT_DRAIN + "</core></configuration>";
         while (xml.contains(":1?")) {
             xml = xml.replaceFirst(":1\\?", ":" + FreePort.next() + "?");
         }
@@ -86,9 +92,14 @@ public final class GatewayCluster implements AutoCloseable {
         return this;
     }
 
+    public GatewayCluster serve(EngineSettings engineSettings) {
+        settings = engineSettings;
+        return serve();
+    }
+
     public TestEngine startEngine(Gateway gateway, int shard, Path directory) {
         return TestEngine.behind(
-                gateway, shard, directory, xml -> xml.replaceFirst("<acceptor .*</acceptor>", acceptors));
+                gateway, shard, directory, settings, xml -> xml.replaceFirst("<acceptor .*</acceptor>", acceptors));
     }
 
     public Route toLeader() {

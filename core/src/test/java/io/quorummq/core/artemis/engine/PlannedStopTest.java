@@ -6,6 +6,7 @@ import static io.quorummq.core.artemis.engine.GatewayCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.mqtt.MqttVersion;
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.gateway.Route;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.CompletionListener;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that a planned stop under load stores exactly the sends and commits that were confirmed. */
 @Tag("slow")
 final class PlannedStopTest {
+    private static final EngineSettings PATIENT = EngineSettings.of(Map.of("drain-timeout-millis", "10000"));
     private static final String LARGE = "x".repeat(150_000);
 
     @TempDir
@@ -68,7 +70,7 @@ final class PlannedStopTest {
         var store = TestAuthority.write(keys, home.resolve("broker.jks"));
         var tls = GatewayCluster.acceptor(
                 "tls", "sslEnabled=true;keyStorePath=" + store + ";keyStorePassword=" + TestAuthority.PASSWORD);
-        try (var cluster = new GatewayCluster(home, usesTls ? authority : null, tls).serve()) {
+        try (var cluster = new GatewayCluster(home, usesTls ? authority : null, tls).serve(PATIENT)) {
             var engine = cluster.engine();
             var port = cluster.node(isRelayed).port(usesTls ? "tls" : "all").orElseThrow();
             var core = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port
@@ -105,7 +107,7 @@ final class PlannedStopTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void stopOfAnotherShardAnswersTheClientsThatItDisconnects(boolean isCore) throws Exception {
-        try (var shards = LinkedShards.start(home, TestEngine::inMemory, "far")) {
+        try (var shards = LinkedShards.start(home, directory -> TestEngine.with(directory, "", PATIENT), "far")) {
             var near = shards.shard(0);
             shards.shard(1).create("far", QueueAttributes.DEFAULT);
             shards.shard(1).sendTo("far", "held", Duration.ZERO);

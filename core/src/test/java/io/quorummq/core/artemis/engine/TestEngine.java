@@ -178,8 +178,9 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Starts an engine behind a gateway that listens for an acceptor named {@code all}. */
-    public static TestEngine behind(Gateway gateway, int shard, Path home, UnaryOperator<String> edit) {
-        return new TestEngine(home, "", EngineSettings.DEFAULT, InstantSource.system(), edit, gateway, shard);
+    public static TestEngine behind(
+            Gateway gateway, int shard, Path home, EngineSettings settings, UnaryOperator<String> edit) {
+        return new TestEngine(home, "", settings, InstantSource.system(), edit, gateway, shard);
     }
 
     /**

@@ -151,9 +151,10 @@ public final class RequestRouter implements AutoCloseable {
             var request = check.get();
             var action = actions.named(request.action());
             if (inFlight.hasEnded()) {
-                // The connection could close before the response.
+                // The connection could close before the response. Clients know this text as a reason to try another
+                // node.
                 throw CmqError.INTERNAL_ERROR
-                        .naming("this node is stopping, nothing was done")
+                        .naming("there is no leader at the moment, nothing was done")
                         .withKind(ErrorKind.UNAVAILABLE);
             }
             return dispatcher

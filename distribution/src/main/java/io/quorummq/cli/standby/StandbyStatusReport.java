@@ -3,8 +3,8 @@ package io.quorummq.cli.standby;
 
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.output.TextTable;
-import io.quorummq.node.standby.SiteRole;
-import io.quorummq.node.standby.SiteStatus;
+import io.quorummq.control.site.SiteRole;
+import io.quorummq.control.site.SiteStatus;
 import io.quorummq.node.standby.SiteSurvey;
 import io.quorummq.replication.peer.NodeAddress;
 import java.io.PrintWriter;

@@ -3,9 +3,9 @@ package io.quorummq.localcluster;
 
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
+import io.quorummq.control.site.SiteRole;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.node.standby.SiteControl;
-import io.quorummq.node.standby.SiteRole;
 import io.quorummq.node.standby.SiteSurvey;
 import io.quorummq.replication.ReplicationSettings;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.recovery.LogShipper;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.control.site.SiteCommand;
 import io.quorummq.core.Audit;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.thread.Futures;

@@ -2,6 +2,7 @@
 package io.quorummq.node.standby;
 
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
+import io.quorummq.control.site.SiteCommand;
 import io.quorummq.replication.archive.LogBatch;
 import io.quorummq.replication.archive.LogSource;
 import io.quorummq.replication.backup.RemoteShard;

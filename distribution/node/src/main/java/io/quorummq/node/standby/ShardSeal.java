@@ -10,6 +10,7 @@ import io.quorummq.control.recovery.RestorePause;
 import io.quorummq.control.recovery.ShardHistory;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
+import io.quorummq.control.site.SiteCommand;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileName;

@@ -2,6 +2,7 @@
 package io.quorummq.node.standby;
 
 import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.control.site.SiteCommand;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.ReplicationSettings;

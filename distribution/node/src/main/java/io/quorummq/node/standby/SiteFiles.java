@@ -3,6 +3,8 @@ package io.quorummq.node.standby;
 
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.control.site.SiteRole;
+import io.quorummq.control.site.SiteState;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.FileTrees;

@@ -2,6 +2,7 @@
 package io.quorummq.node.standby;
 
 import io.quorummq.config.CertificateAuthority;
+import io.quorummq.control.site.Site;
 import io.quorummq.replication.store.FileName;
 import java.security.SecureRandom;
 import java.time.InstantSource;

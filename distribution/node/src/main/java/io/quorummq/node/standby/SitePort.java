@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.standby;
 
+import io.quorummq.control.site.SiteCommand;
+import io.quorummq.control.site.SiteRole;
+import io.quorummq.control.site.SiteStatus;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.peer.NodeAddress;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.standby;
 
+import io.quorummq.control.site.SiteRole;
+import io.quorummq.control.site.SiteStatus;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;

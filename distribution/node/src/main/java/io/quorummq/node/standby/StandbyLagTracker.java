@@ -3,6 +3,8 @@ package io.quorummq.node.standby;
 
 import io.quorummq.control.protocol.StandbyLag;
 import io.quorummq.control.recovery.LogShipper;
+import io.quorummq.control.site.Site;
+import io.quorummq.control.site.SiteStatus;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;

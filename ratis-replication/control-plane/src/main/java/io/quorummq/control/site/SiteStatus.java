@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.node.standby;
+package io.quorummq.control.site;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +29,13 @@ public record SiteStatus(
      * @param problem why it is not following, or an empty string
      */
     public record Progress(List<Long> indexes, long untilMillis, long bytesBehind, String problem) {
-        static final Progress NONE = new Progress(List.of(), 0, 0, "");
+        public static final Progress NONE = new Progress(List.of(), 0, 0, "");
 
         public Progress {
             indexes = List.copyOf(indexes);
         }
 
-        Progress withProblem(String text) {
+        public Progress withProblem(String text) {
             return new Progress(indexes, untilMillis, bytesBehind, text);
         }
     }

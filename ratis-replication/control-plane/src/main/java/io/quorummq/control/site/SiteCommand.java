@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.node.standby;
+package io.quorummq.control.site;
 
 import io.quorummq.control.protocol.AdminRequests.NodeRequest;
 import io.quorummq.control.protocol.Empty;
@@ -20,40 +20,41 @@ import org.jspecify.annotations.Nullable;
  * A request on the standby port, which offers nothing else. Requests and responses are JSON, unless the response is a
  * byte array. Sites of different versions exchange them, so a name and its encodings never change.
  */
-record SiteCommand<Q, R>(String name, Class<Q> request, Class<R> response, Duration timeout) {
+public record SiteCommand<Q, R>(String name, Class<Q> request, Class<R> response, Duration timeout) {
     /** Exchanges the status of two nodes. The command line has none to give. */
-    static final SiteCommand<Greeting, SiteStatus> STATUS = of("status", Greeting.class, SiteStatus.class, 3);
+    public static final SiteCommand<Greeting, SiteStatus> STATUS = of("status", Greeting.class, SiteStatus.class, 3);
 
     /** Asks a primary for the next {@link LogBatch}. */
-    static final SiteCommand<LogRequest, byte[]> LOG = of("log", LogRequest.class, byte[].class, 20);
+    public static final SiteCommand<LogRequest, byte[]> LOG = of("log", LogRequest.class, byte[].class, 20);
 
     /** Asks a primary to pass on a request with which a shard is copied. */
-    static final SiteCommand<CopyRequest, byte[]> COPY = of("copy", CopyRequest.class, byte[].class, 30);
+    public static final SiteCommand<CopyRequest, byte[]> COPY = of("copy", CopyRequest.class, byte[].class, 30);
 
     /** Takes the next step in sealing or unsealing a primary, and responds whether all shards have got there. */
-    static final SiteCommand<Seal, Boolean> SEAL = of("seal", Seal.class, Boolean.class, 30);
+    public static final SiteCommand<Seal, Boolean> SEAL = of("seal", Seal.class, Boolean.class, 30);
 
     /** Fails if a standby could not start as a primary with its configuration files. */
-    static final SiteCommand<Empty, Empty> CHECK = of("check", Empty.class, Empty.class, 60);
+    public static final SiteCommand<Empty, Empty> CHECK = of("check", Empty.class, Empty.class, 60);
 
     /** Stops a standby from following for a while, and takes back its preparation. Responds with what it has. */
-    static final SiteCommand<Empty, Frozen> FREEZE = of("freeze", Empty.class, Frozen.class, 120);
+    public static final SiteCommand<Empty, Frozen> FREEZE = of("freeze", Empty.class, Frozen.class, 120);
 
     /** Makes a frozen standby fetch what another node of its site has in addition. */
-    static final SiteCommand<NodeRequest, Frozen> CATCH_UP = of("catch-up", NodeRequest.class, Frozen.class, 120);
+    public static final SiteCommand<NodeRequest, Frozen> CATCH_UP =
+            of("catch-up", NodeRequest.class, Frozen.class, 120);
 
     /** Asks a frozen standby for the {@link LogBatch} that another lacks. */
-    static final SiteCommand<LogRequest, byte[]> APPLIED = of("applied", LogRequest.class, byte[].class, 60);
+    public static final SiteCommand<LogRequest, byte[]> APPLIED = of("applied", LogRequest.class, byte[].class, 60);
 
-    static final SiteCommand<Promotion, Empty> PREPARE = of("prepare", Promotion.class, Empty.class, 120);
+    public static final SiteCommand<Promotion, Empty> PREPARE = of("prepare", Promotion.class, Empty.class, 120);
 
     /** Makes a standby promise not to use a seal, take back its preparation, and follow again. */
-    static final SiteCommand<Seal, Empty> CANCEL = of("cancel", Seal.class, Empty.class, 120);
+    public static final SiteCommand<Seal, Empty> CANCEL = of("cancel", Seal.class, Empty.class, 120);
 
-    record Greeting(@Nullable SiteStatus caller) {}
+    public record Greeting(@Nullable SiteStatus caller) {}
 
     /** Holds the caller's position, and the highest feature level that it supports. */
-    record LogRequest(UUID cluster, String node, int level, List<Long> indexes) {}
+    public record LogRequest(UUID cluster, String node, int level, List<Long> indexes) {}
 
     /**
      * Holds a request to a service of a shard.
@@ -61,15 +62,15 @@ record SiteCommand<Q, R>(String name, Class<Q> request, Class<R> response, Durat
      * @param replica its endpoint, or null for the leader's
      * @param request in Base64
      */
-    record CopyRequest(int shard, @Nullable NodeAddress replica, String service, String request) {}
+    public record CopyRequest(int shard, @Nullable NodeAddress replica, String service, String request) {}
 
     /** Names a switchover, or with null none. */
-    record Seal(@Nullable String id) {}
+    public record Seal(@Nullable String id) {}
 
-    record Frozen(SiteStatus status, String hash) {}
+    public record Frozen(SiteStatus status, String hash) {}
 
     /** Executes a request, and may block. Whatever it throws rejects the request. */
-    interface Handler<Q, R> {
+    public interface Handler<Q, R> {
         R handle(Q request) throws Exception;
     }
 
@@ -77,11 +78,11 @@ record SiteCommand<Q, R>(String name, Class<Q> request, Class<R> response, Durat
         return new SiteCommand<>(name, request, response, Duration.ofSeconds(seconds));
     }
 
-    R decode(byte[] bytes) {
+    public R decode(byte[] bytes) {
         return response == byte[].class ? response.cast(bytes) : JsonCodec.parse(bytes, response);
     }
 
-    PeerService handledBy(Handler<Q, R> handler) {
+    public PeerService handledBy(Handler<Q, R> handler) {
         return new PeerService() {
             @Override
             public String name() {

@@ -233,7 +233,10 @@ final class QueueManagementTest {
             logger.removeAppender(appender);
         }
 
-        assertThat(log.toString().lines().map(line -> line.replaceFirst("p{1000}… b0=padding.*", "...")))
+        assertThat(log.toString().lines()).allMatch(line -> line.matches(".* began=[-\\d]{10}T[:.\\d]{12}Z"));
+        assertThat(log.toString()
+                        .lines()
+                        .map(line -> line.replaceFirst(" began=.*", "").replaceFirst("p{1000}… b0=padding.*", "...")))
                 .containsExactly(
                         ADMIN + ": PurgeQueue queueName=two?lines",
                         ADMIN + ": Subscribe subscriptionName=hook topicName=audited"

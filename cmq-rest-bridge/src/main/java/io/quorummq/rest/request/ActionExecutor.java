@@ -23,6 +23,7 @@ import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
 import io.quorummq.rest.action.ShardChoice;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -96,6 +97,7 @@ final class ActionExecutor {
         private final CompletableFuture<Reply> reply = new CompletableFuture<>();
         private final Set<String> usedParameters = ConcurrentHashMap.newKeySet(1);
         private final AtomicBoolean isInGate = new AtomicBoolean();
+        private final Instant began = Audit.now();
         private @Nullable Action action;
 
         /** Whether the request's queue or move is on another shard, which executes and audits the request. */
@@ -210,7 +212,8 @@ final class ActionExecutor {
                         request.callerId(),
                         action.name()
                                 + (performed == null ? ", with unknown outcome, " : " ")
-                                + request.formatParameters(usedParameters));
+                                + request.formatParameters(usedParameters),
+                        began);
             }
             if (performed != null) {
                 var didNothing = onlyReads()

@@ -5,9 +5,9 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
@@ -20,6 +20,10 @@ public record PointInTime(String text) {
     private static final Pattern AGO = Pattern.compile("-([0-9]{1,9})([smhd])");
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}");
 
+    /** The extended and the basic format of ISO 8601, with the separators that logs and {@code date} print. */
+    private static final Pattern ISO = Pattern.compile(
+            "(\\d{4})-?(\\d\\d)-?(\\d\\d)[T ](\\d\\d):?(\\d\\d)(?::?(\\d\\d(?:[.,]\\d{0,9})?))? ?(Z|UTC|[+-][\\d:]+)?");
+
     public Instant at(Instant now, ZoneId zone) {
         var ago = AGO.matcher(text.toLowerCase(Locale.ROOT));
         if (ago.matches()) {
@@ -29,12 +33,22 @@ public record PointInTime(String text) {
         if (SECONDS.matcher(text).matches()) {
             return Instant.ofEpochSecond(Long.parseLong(text));
         }
-        try {
-            return text.matches(".*(Z|[+-][0-9]{2}:?[0-9]{2})")
-                    ? OffsetDateTime.parse(text).toInstant()
-                    : LocalDateTime.parse(text.replace(' ', 'T')).atZone(zone).toInstant();
-        } catch (DateTimeException e) {
-            throw new TypeConversionException("'" + text + "' is not a valid time. Allowed: " + FORMS);
+        var iso = ISO.matcher(text.strip().toUpperCase(Locale.ROOT));
+        if (!iso.matches()) {
+            throw invalid();
         }
+        try {
+            var seconds = Objects.requireNonNullElse(iso.group(6), "00").replace(',', '.');
+            var given = iso.group(7) == null ? zone : ZoneId.of(iso.group(7));
+            return LocalDateTime.parse(iso.replaceFirst("$1-$2-$3T$4:$5:") + seconds)
+                    .atZone(given)
+                    .toInstant();
+        } catch (DateTimeException e) {
+            throw invalid();
+        }
+    }
+
+    private TypeConversionException invalid() {
+        return new TypeConversionException("'" + text + "' is not a valid time. Allowed: " + FORMS);
     }
 }

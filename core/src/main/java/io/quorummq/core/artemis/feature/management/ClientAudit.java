@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.Audit;
 import io.quorummq.core.artemis.extension.SendStep;
+import java.time.Instant;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -22,6 +23,21 @@ import org.jspecify.annotations.Nullable;
 record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueuePlugin, SendStep {
     private static final Pattern READS = Pattern.compile("(get|is|list|count|browse|peek).*");
 
+    /** The hooks before and after an action run on one thread. */
+    private static final ThreadLocal<Instant> BEGAN = ThreadLocal.withInitial(Audit::now);
+
+    @Override
+    public void beforeDestroyQueue(
+            Queue queue,
+            @Nullable SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress) {
+        if (session != null) {
+            BEGAN.set(Audit.now());
+        }
+    }
+
     @Override
     public void afterDestroyQueue(
             Queue queue,
@@ -31,7 +47,14 @@ record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueu
             boolean removeConsumers,
             boolean autoDeleteAddress) {
         if (session != null && queue.isDurable()) {
-            Audit.log(String.valueOf(session.getUsername()), "deleted queue " + queue.getName());
+            Audit.log(String.valueOf(session.getUsername()), "deleted queue " + queue.getName(), BEGAN.get());
+        }
+    }
+
+    @Override
+    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
+        if (managementAddress.equals(message.getAddressSimpleString())) {
+            BEGAN.set(Audit.now());
         }
     }
 
@@ -45,7 +68,8 @@ record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueu
             Audit.log(
                     String.valueOf(session.getUsername()),
                     operation + " on " + message.getObjectProperty(ManagementHelper.HDR_RESOURCE_NAME) + " by "
-                            + managementAddress);
+                            + managementAddress,
+                    BEGAN.get());
         }
     }
 }

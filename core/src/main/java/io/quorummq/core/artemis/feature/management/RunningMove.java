@@ -14,6 +14,7 @@ import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +41,7 @@ final class RunningMove {
      */
     private static final int EMPTY_LOOKS = 3;
 
+    private final Instant began = Audit.now();
     private final MessageMove.Request request;
     private final OperatorAccess operator;
     private final RemoteQueues remote;
@@ -228,7 +230,8 @@ final class RunningMove {
         Audit.log(
                 operator.userId(),
                 "move %d out of %s is %s: %d moved, %d skipped"
-                        .formatted(id, request.queue(), state, moved, last.skipped()));
+                        .formatted(id, request.queue(), state, moved, last.skipped()),
+                began);
         progress = last;
         ended.complete(last);
     }

@@ -43,6 +43,20 @@ groups:
   # Only the leader of shard 0 exports these metrics, and only in a cluster with several shards.
   - name: quorummq-placement
     rules:
+      - alert: QuorumMQThirdCopyMissing
+        expr: sum by (job) (max_over_time(quorummq_third_copy_missing_shards[1m])) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: Writes are confirmed with two copies instead of three
+          description: 'A replica is down or slow. Run "quorummq cluster status" to see which.'
+      - alert: QuorumMQTransactionsInDoubt
+        expr: sum by (job) (quorummq_remote_branches_in_doubt) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Transaction branches are in doubt and block their messages
+          description: 'Run "quorummq cluster status" to see the shard or the transaction manager that they wait for.'
       - alert: QuorumMQShardsUnderReplicated
         expr: max by (job) (max_over_time(quorummq_placement_under_replicated_shards[2m])) > 0
         for: 15m

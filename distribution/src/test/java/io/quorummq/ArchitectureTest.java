@@ -469,10 +469,10 @@ final class ArchitectureTest {
         var own = Set.of("nanoTime", "randomUUID", "delayedExecutor", "orTimeout", "completeOnTimeout", "commonPool");
         noClasses()
                 .that()
-                .resideInAnyPackage(
-                        Stream.of("layout", "leadership", "placement..", "replica", "split", "configuration")
-                                .map(name -> "io.quorummq.control." + name)
-                                .toArray(String[]::new))
+                .resideInAnyPackage(Stream.of(
+                                "layout", "leadership", "placement..", "replica", "split", "configuration", "recovery")
+                        .map(name -> "io.quorummq.control." + name)
+                        .toArray(String[]::new))
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "uses the machine's timers, threads or random numbers",

@@ -92,6 +92,9 @@ public interface FeatureLevel {
     /** The level at which shards store, and tell each other, which messages an application may have seen. */
     int REDELIVERED_FLAG = 6;
 
+    /** The level at which readers of the logs verify their history, archives have unique names, and a standby is told of its removal. */
+    int VERIFIED_COPIES = 6;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

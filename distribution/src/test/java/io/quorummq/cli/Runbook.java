@@ -27,12 +27,7 @@ public record Runbook(Path directory, Map<String, String> replacements) {
 
     /** Runs one code block of a section, and returns its output. Every command but a status must succeed. */
     public String run(String page, String section, int block) throws IOException {
-        var text = Files.readString(Path.of("../docs/operations", page));
-        var body = Stream.of(text.split("(?m)^## ", -1))
-                .filter(part -> part.startsWith(section + "\n"))
-                .findAny()
-                .orElseThrow();
-        var commands = BLOCK.matcher(body).results().toList().get(block).group(1);
+        var commands = block(page, section, block);
         var output = new StringBuilder();
         var before = System.setProperty(
                 INSTALLATION, Path.of("..").toAbsolutePath().normalize().toString());
@@ -46,6 +41,16 @@ public record Runbook(Path directory, Map<String, String> replacements) {
             }
         }
         return output.toString();
+    }
+
+    /** Returns the text of one code block of a section. */
+    public static String block(String page, String section, int block) throws IOException {
+        var text = Files.readString(Path.of("../docs/operations", page));
+        var body = Stream.of(text.split("(?m)^## ", -1))
+                .filter(part -> part.startsWith(section + "\n"))
+                .findAny()
+                .orElseThrow();
+        return BLOCK.matcher(body).results().toList().get(block).group(1);
     }
 
     /** Replaces in one pass, so that no replacement is replaced again. */

@@ -24,6 +24,7 @@ import io.quorummq.system.ReservedPorts;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -199,7 +200,10 @@ public final class ShardedCluster implements AutoCloseable {
 
     /** Returns the metrics that a node serves without a login. */
     public String metrics(String label) throws IOException {
-        try (var page = node(label).adminEndpoint().resolve("/metrics").toURL().openStream()) {
+        try (var page = URI.create("http://127.0.0.1:" + port(label, Port.ADMIN))
+                .resolve("/metrics")
+                .toURL()
+                .openStream()) {
             return new String(page.readAllBytes(), UTF_8);
         }
     }

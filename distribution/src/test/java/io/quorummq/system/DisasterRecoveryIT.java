@@ -4,19 +4,23 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cli.InProcessCommand;
 import io.quorummq.cli.Runbook;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.testing.LongGroup;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -37,6 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class DisasterRecoveryIT {
     private static final Duration PATIENCE = ShardedCluster.PATIENCE;
     private static final int PRODUCERS = 4;
+    private static final int ROUNDS = Integer.getInteger("quorummq.test.survivor.rounds", 3);
+    private static final String THIRD_COPY_MISSING = "quorummq_third_copy_missing_shards";
 
     @TempDir
     Path directory;
@@ -44,10 +50,7 @@ final class DisasterRecoveryIT {
     @Test
     void survivorYieldsEverythingThatItHasFsyncedAndNamesTheTimeOfTheRest() throws Exception {
         var confirmed = new ConcurrentHashMap<String, Instant>();
-        var installation = new InstallationDirectory(Path.of(System.getProperty("quorummq.distribution")));
-        var settings = ClusterSettings.plain(installation, directory.resolve("old"))
-                .withJavaOptions("-Xmx256m -XX:TieredStopAtLevel=1");
-        try (var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
+        try (var cluster = newCluster();
                 var restored = ShardedCluster.planned(directory.resolve("new"), 3)) {
             cluster.setWarmUps(0);
             cluster.startAll();
@@ -94,6 +97,80 @@ final class DisasterRecoveryIT {
             assertThat(confirmed).hasSizeGreaterThan(400);
             assertThat(receiveAll(restored, cluster.access().credential())).containsAll(confirmed.keySet());
         }
+    }
+
+    /** The survivor is made the slower follower by freezing it just before the others die. */
+    @Test
+    void anySurvivorHasEveryMessageThatWasConfirmedWithThreeCopies() throws Exception {
+        try (var cluster = newCluster()) {
+            cluster.setWarmUps(0);
+            for (var node : cluster.nodes()) {
+                new BrokerXmlEditor(node.home())
+                        .replace("ReplicationPlugin\">", "$0<property key='third-copy-wait-millis' value='5000'/>");
+            }
+            for (var round = 0; round < ROUNDS; round++) {
+                var leader = startWithThreeCopies(cluster);
+                var survivor = cluster.followers().get(round % 2);
+                var confirmed = new ConcurrentHashMap<String, Instant>();
+                try (var client = cluster.cmq(leader)) {
+                    (round == 0 ? client.createQueue("orders", Map.of()) : client.clearQueue("orders")).join();
+                    var prefix = round + "-";
+                    var producers = IntStream.range(0, PRODUCERS)
+                            .mapToObj(producer -> sendUntilFailure(client, prefix + producer + "-", 0, confirmed))
+                            .toList();
+                    await().atMost(PATIENCE)
+                            .until(() -> confirmed.size() > 200 && leader.metric(THIRD_COPY_MISSING) == 0);
+                    survivor.pause();
+                    cluster.killAll();
+                    producers.forEach(CompletableFuture::join);
+                }
+                assertThat(rescue(survivor, cluster, "round-" + round)).containsAll(confirmed.keySet());
+            }
+            assertContinuesWithTwoCopies(cluster);
+        }
+    }
+
+    private Set<String> rescue(LocalNode survivor, LocalCluster cluster, String name) throws IOException {
+        var backup = directory.resolve(name + "-backup").toString();
+        assertThat(InProcessCommand.run(InstanceDirectory.at(survivor.home()), "backup", backup, "--offline", "--yes")
+                        .output())
+                .contains("Wrote a backup");
+        try (var restored = new ShardedCluster(directory.resolve(name), 1, 1)) {
+            assertThat(restored.commandOn("n1", "restore", backup).output()).contains("Restored");
+            restored.start("n1");
+            return receiveAll(restored, cluster.access().credential());
+        }
+    }
+
+    private static void assertContinuesWithTwoCopies(LocalCluster cluster) throws Exception {
+        var leader = startWithThreeCopies(cluster);
+        cluster.followers().get(0).kill();
+        try (var client = cluster.cmq(leader)) {
+            client.sendMessage("orders", "two copies", Duration.ZERO).join();
+        }
+        assertThat(leader.metric(THIRD_COPY_MISSING)).isOne();
+        var status = leader.command("cluster", "status");
+        assertThat(status.out() + status.err()).contains("two copies instead of three");
+        startWithThreeCopies(cluster);
+    }
+
+    private static LocalNode startWithThreeCopies(LocalCluster cluster) throws Exception {
+        for (var node : cluster.nodes()) {
+            if (!node.isAlive()) {
+                node.start();
+            }
+        }
+        cluster.awaitStarted(PATIENCE);
+        var leader = cluster.awaitLeader(PATIENCE);
+        await().atMost(PATIENCE).until(() -> leader.metric(THIRD_COPY_MISSING) == 0);
+        return leader;
+    }
+
+    private LocalCluster newCluster() throws Exception {
+        var installation = new InstallationDirectory(Path.of(System.getProperty("quorummq.distribution")));
+        var settings = ClusterSettings.plain(installation, directory.resolve("old"))
+                .withJavaOptions("-Xmx256m -XX:TieredStopAtLevel=1");
+        return LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
     }
 
     private static CompletableFuture<Void> sendUntilFailure(

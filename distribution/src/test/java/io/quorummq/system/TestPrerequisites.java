@@ -12,13 +12,13 @@ import java.util.stream.Stream;
  * Checks what a test requires of the machine. If a requirement is not met, the test is skipped with a prominent log
  * message, except in CI, where it fails.
  */
-final class TestPrerequisites {
+public final class TestPrerequisites {
     /** Only this interpreter sees Debian's Python packages. */
     static final String PYTHON = "/usr/bin/python3";
 
     private TestPrerequisites() {}
 
-    static void programs(String... names) {
+    public static void programs(String... names) {
         for (var name : names) {
             if (!isInstalled(name)) {
                 MissingPrerequisite.skipTest("the program " + name + " is not installed");

@@ -70,6 +70,7 @@ public record ReplicationSettings(
                                 * MEGABYTE)
                 .withFollowerLag(Duration.ofMillis(
                         read.number("follower-lag-millis", usual.followerLag().toMillis(), 0, 200)))
+                .withThirdCopyWait(Duration.ofMillis(read.number("third-copy-wait-millis", 0, 0, 5000)))
                 .withCheckpointInterval(
                         read.seconds("checkpoint-interval-seconds", usual.checkpointInterval(), 1, 86_400));
         var scrub = read.number("scrub-megabytes-per-second", 4, 0, 10_000) * MEGABYTE;

@@ -58,6 +58,13 @@ public final class AdminResource {
         return health("leader", health.isLeader());
     }
 
+    /** Reports the health of a standby node; see {@link Health#canTakeOver}. */
+    @GET
+    @Path("health/standby")
+    public Response standby() {
+        return health("standby", health.canTakeOver());
+    }
+
     /** Returns the node's metrics in the Prometheus text format. */
     @GET
     @Path("metrics")
@@ -99,7 +106,7 @@ public final class AdminResource {
                 Status.NOT_FOUND,
                 JSON,
                 "{\"error\":\"no such page\",\"pages\":"
-                        + "[\"/health/live\",\"/health/ready\",\"/health/leader\",\"/metrics\",\"/metrics/private\",\"/console/\"]}");
+                        + "[\"/health/live\",\"/health/ready\",\"/health/leader\",\"/health/standby\",\"/metrics\",\"/metrics/private\",\"/console/\"]}");
     }
 
     private static Response health(String name, boolean isSo) {

@@ -11,4 +11,9 @@ public interface Health {
 
     /** Returns whether this node is the leader, has loaded its queues and has opened its ports. */
     boolean isLeader();
+
+    /** Returns whether this is a node of a standby site that could become a primary now. */
+    default boolean canTakeOver() {
+        return false;
+    }
 }

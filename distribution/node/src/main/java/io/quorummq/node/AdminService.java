@@ -73,9 +73,13 @@ final class AdminService implements NodeService {
 
     @Override
     public void start() {
+        listen(server);
+        announcedConsole = server.console().map(URI::toString).orElse("");
+    }
+
+    static void listen(AdminServer server) {
         try {
             server.start();
-            announcedConsole = server.console().map(URI::toString).orElse("");
         } catch (ConfigurationException e) {
             throw e;
         } catch (Exception e) {

@@ -97,7 +97,7 @@ public final class Node implements AutoCloseable {
      */
     public void start() {
         try {
-            assembly.services().start();
+            startServices();
         } catch (IOException e) {
             close();
             throw new ConfigurationException("this node cannot join its cluster: " + e.getMessage(), e);
@@ -109,6 +109,18 @@ public final class Node implements AutoCloseable {
         } catch (RuntimeException e) {
             close();
             throw e;
+        }
+    }
+
+    /** A node that hears of a newer primary ends its leaderships at once, which fails an engine that is starting. */
+    private void startServices() throws IOException, InterruptedException {
+        try {
+            assembly.services().start();
+        } catch (ConfigurationException e) {
+            if (!assembly.site().isDemoted()) {
+                throw e;
+            }
+            LOG.debug("The start has ended, because the other site has taken over", e);
         }
     }
 

@@ -61,6 +61,7 @@ import io.quorummq.node.monitoring.ClockSkewMonitor;
 import io.quorummq.node.monitoring.DiskSpaceMonitor;
 import io.quorummq.node.monitoring.MemoryMonitor;
 import io.quorummq.node.monitoring.ShardMeters;
+import io.quorummq.node.monitoring.ThirdCopyMonitor;
 import io.quorummq.node.monitoring.TlsMonitor;
 import io.quorummq.node.standby.PrimarySite;
 import io.quorummq.replication.consensus.HaltHandler;
@@ -141,11 +142,22 @@ final class NodeAssembly {
                 () -> scheduledBackups().age(),
                 () -> services().warnings());
         shipper = new LogShipper(
-                shards, layout, peers, node.scheduler(), node.settings().retainedLogBytes());
+                shards,
+                layout,
+                metadata.level(),
+                peers,
+                node.scheduler(),
+                node.settings().retainedLogBytes());
         site = new PrimarySite(
                 node.home(),
                 node.address(),
-                new PrimarySite.Components(shards, layout, metadata.level(), shipper, peers),
+                new PrimarySite.Components(
+                        shards,
+                        layout,
+                        metadata.level(),
+                        shipper,
+                        peers,
+                        StandbyStartCheck.servicesOf(node.configuration(), node.plugins())),
                 shared.ports().router()::isReady,
                 node.wall());
         verifier = new ReplicaVerifier(self, peers);
@@ -246,8 +258,8 @@ final class NodeAssembly {
                 shared.transport(),
                 shipper,
                 new ShardRecoveryHandler(
-                        node.cluster().clusterId(),
-                        node.home().data(),
+                        UUID::randomUUID,
+                        node.data(),
                         shards,
                         layout,
                         levels,
@@ -274,6 +286,7 @@ final class NodeAssembly {
                 clockSkew,
                 new PluginService(node, node.plugins().all(), metadata.level(), metrics.registry()),
                 new ShardMeters(metrics.registry()),
+                new ThirdCopyMonitor(shards),
                 new GatewayMeters(ports.gateway(), ports.router()),
                 new PlacementMeters(management.placement()),
                 new AutoSplitMeters(management.autoSplits()));
@@ -329,7 +342,8 @@ final class NodeAssembly {
                 splits,
                 new PeerShardTransport(shards, metadata.layout(), metadata.level(), peers),
                 pusher,
-                disk);
+                disk,
+                this::site);
     }
 
     private TlsMonitor tlsMonitor() {

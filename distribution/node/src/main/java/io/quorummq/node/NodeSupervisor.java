@@ -2,8 +2,15 @@
 package io.quorummq.node;
 
 import io.quorummq.config.InstanceDirectory;
-import io.quorummq.node.standby.RoleChange;
-import io.quorummq.node.standby.StandbyNode;
+import io.quorummq.config.InstanceDirectoryLock;
+import io.quorummq.control.site.RoleChange;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.node.standby.SiteFiles;
+import io.quorummq.replication.store.DamageException;
+import io.quorummq.replication.store.StoreFailureException;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +28,23 @@ public final class NodeSupervisor implements AutoCloseable {
      *
      * @param nodes creates the node if the instance is not a standby
      */
-    public NodeSupervisor(InstanceDirectory home, Supplier<Node> nodes) {
-        standby = RoleChange.settle(home) ? new StandbyNode(home, () -> new InstanceValidator(home).errors()) : null;
+    public NodeSupervisor(InstanceDirectory home, InstantSource wall, SecureRandom random, Supplier<Node> nodes) {
+        standby = settleRole(home) ? new StandbyNode(home, wall, random) : null;
         node = standby == null ? nodes.get() : null;
+    }
+
+    @SuppressWarnings("try") // The lock is held but not otherwise referenced.
+    private static boolean settleRole(InstanceDirectory home) {
+        if (new SiteFiles(home).role().isEmpty()) {
+            return false;
+        }
+        try (var lock = InstanceDirectoryLock.of(home);
+                var client = new SiteFiles(home).connect(Runnable::run)) {
+            return RoleChange.settle(new SiteFiles(home), client);
+        } catch (IOException | DamageException | StoreFailureException e) {
+            throw new ConfigurationException(
+                    "cannot change the role of " + home.directory() + ": " + e.getMessage(), e);
+        }
     }
 
     public Optional<Node> node() {

@@ -22,7 +22,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.node.monitoring.DiskSpaceMonitor;
 import io.quorummq.node.monitoring.LeaderHeapCheck;
 import io.quorummq.node.monitoring.PeerLivenessLog;
-import io.quorummq.node.standby.ShardSeal;
+import io.quorummq.node.standby.PrimarySite;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.consensus.LocalNodeContext;
 import io.quorummq.replication.consensus.RaftMember;
@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Assembles this node's replica of one shard: its Raft group and its broker. */
@@ -57,7 +58,8 @@ final class ShardReplica implements ManagedReplica {
             Splits splits,
             PeerShardTransport transport,
             Pusher pusher,
-            DiskSpaceMonitor disk) {}
+            DiskSpaceMonitor disk,
+            Supplier<PrimarySite> site) {}
 
     ShardReplica(int number, PeerPort port, NodeResources node, NodeComponents shared) {
         this.node = node;
@@ -82,7 +84,7 @@ final class ShardReplica implements ManagedReplica {
 
                     @Override
                     public boolean isSealed(LeaderFiles files) throws IOException {
-                        return ShardSeal.holds(files, cluster.clusterId());
+                        return shared.site().get().isHandedOver(number, files);
                     }
                 },
                 () -> isHolder(number, cluster.self()),
@@ -167,7 +169,11 @@ final class ShardReplica implements ManagedReplica {
                 shared.metadata().applied().forNewLeader(shard.number(), files),
                 node.budgetPerShard(replicaCount()),
                 node.alarm(),
-                new ReplicatedStorage(files, shard.id().groupId(), node.home().data()),
+                new ReplicatedStorage(
+                        files,
+                        shard.id().groupId(),
+                        node.home().data(),
+                        ShardHistory.firstStorageId(files, shard, node.wall().instant())),
                 shared.metadata().credentials(),
                 shard.queueClock(),
                 node.random(),

@@ -8,10 +8,12 @@ import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.RecoverRequest;
 import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.RecoveryPlan;
 import io.quorummq.core.thread.Poller;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -52,6 +54,12 @@ final class RecoverOptions {
         out.println("Shard " + shard + " continues on " + plan.node()
                 + (isEmpty ? "" : backup == null ? " from its replica there" : " from " + backup) + ": "
                 + RiskConfirmation.lossAfter(plan.time()) + ".");
+        if (isEmpty || backup != null) {
+            survivor(session)
+                    .ifPresent(intact -> out.println("Node " + intact.node() + " still has a replica. Without "
+                            + (isEmpty ? "--empty" : "--from-backup") + ", the shard would continue from it: "
+                            + RiskConfirmation.lossAfter(intact.time()) + "."));
+        }
         out.println(RiskConfirmation.lossBetweenShards());
         out.println("Its other replicas can never rejoin"
                 + (plan.lost().isEmpty() ? "" : ", including those on " + String.join(", ", plan.lost())) + ".");
@@ -83,5 +91,16 @@ final class RecoverOptions {
         return Call.of(
                 AdminCommands.SHARD_RECOVER,
                 new RecoverRequest(shard, session.cluster().self(), directory, isEmpty, isDryRun));
+    }
+
+    private Optional<RecoveryPlan> survivor(ClusterConnector.Session session) {
+        try {
+            return Optional.of(session.client()
+                    .call(Call.of(
+                            AdminCommands.SHARD_RECOVER,
+                            new RecoverRequest(shard, session.cluster().self(), null, false, true))));
+        } catch (ClusterException noUsableReplica) {
+            return Optional.empty();
+        }
     }
 }

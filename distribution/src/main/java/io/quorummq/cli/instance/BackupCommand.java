@@ -4,11 +4,17 @@ package io.quorummq.cli.instance;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.ConfirmationPrompt;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.core.file.FileFailure;
+import io.quorummq.replication.archive.BackupCatalog;
 import io.quorummq.replication.backup.BackupFiles;
+import io.quorummq.replication.backup.BackupMetadata;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,7 +42,8 @@ public final class BackupCommand implements Runnable {
 
     @Option(
             names = "--verify",
-            description = "Write nothing, but check that the existing backup in DIR can be restored; needs no node")
+            description =
+                    "Write nothing, but check that the existing backup in DIR can be restored. For the directory of the scheduled backups, verify all of them and the log archives, and list the periods that they cover. Needs no node")
     private boolean isVerification;
 
     @Mixin
@@ -69,6 +76,13 @@ public final class BackupCommand implements Runnable {
 
     private void verify(Path backup) {
         try {
+            if (Files.isDirectory(backup) && !Files.exists(backup.resolve(BackupMetadata.FILE))) {
+                var catalog = new BackupCatalog(backup);
+                if (!catalog.clusters().isEmpty()) {
+                    printCoverage(catalog, backup);
+                    return;
+                }
+            }
             var metadata = new BackupFiles(backup).verify(() -> false);
             var count = metadata.shards().size();
             spec.commandLine()
@@ -78,6 +92,29 @@ public final class BackupCommand implements Runnable {
         } catch (IOException e) {
             throw new IllegalStateException(FileFailure.text(e), e);
         }
+    }
+
+    private void printCoverage(BackupCatalog catalog, Path root) throws IOException {
+        var out = spec.commandLine().getOut();
+        var problems = new LinkedHashSet<String>();
+        for (var cluster : catalog.clusters()) {
+            var coverage = catalog.of(cluster).coverage();
+            out.println("Cluster " + cluster + (coverage.periods().isEmpty() ? " cannot be restored" : ":"));
+            Instant end = null;
+            for (var period : coverage.periods()) {
+                if (end != null) {
+                    out.println("  gap         " + end + " to " + period.from());
+                }
+                end = period.until();
+                out.println("  restorable  " + period.from() + (end.equals(period.from()) ? "" : " to " + end));
+            }
+            problems.addAll(coverage.problems());
+        }
+        problems.forEach(problem -> out.println("Problem: " + Terminal.printable(problem)));
+        if (!problems.isEmpty()) {
+            throw new IOException(root + " has files that are missing or damaged");
+        }
+        out.println("The scheduled backups and the archives in " + root + " are intact");
     }
 
     private void write(Path target) {

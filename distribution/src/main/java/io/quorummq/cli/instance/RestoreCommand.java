@@ -4,6 +4,7 @@ package io.quorummq.cli.instance;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.PointInTime;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.node.restore.InstanceRestorer;
 import java.nio.file.Files;
@@ -57,7 +58,12 @@ public final class RestoreCommand implements Runnable {
         }
         var source = directory.toAbsolutePath().normalize();
         var restorer = InstanceRestorer.of(target);
-        var note = until == null ? restorer.restoreBackup(source) : restorer.restoreTime(source, time(until));
+        var note = until == null
+                ? restorer.restoreBackup(source)
+                : restorer.restoreTime(
+                        source,
+                        time(until),
+                        warning -> spec.commandLine().getErr().println("warning: " + Terminal.printable(warning)));
         var out = spec.commandLine().getOut();
         out.println("Restored the " + (until == null ? "backup taken at " : "state at ") + note.taken() + " into "
                 + target.directory());

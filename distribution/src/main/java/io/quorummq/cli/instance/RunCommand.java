@@ -121,7 +121,7 @@ public final class RunCommand implements Runnable {
         NodeSupervisor role;
         String addresses;
         try (progress) {
-            role = new NodeSupervisor(directory, () -> Node.standalone(directory, clock, random));
+            role = new NodeSupervisor(directory, clock, random, () -> Node.standalone(directory, clock, random));
             var made = role.node().orElse(null);
             if (made == null) {
                 stop.started(role);
@@ -135,6 +135,9 @@ public final class RunCommand implements Runnable {
             node = made;
             made.start();
             stop.started(role);
+            if (role.isRoleOver()) {
+                return role;
+            }
             var banner = new StartupBanner(made, directory, clock, random);
             banner.print(out, firstCredential);
             firstCredential = null;

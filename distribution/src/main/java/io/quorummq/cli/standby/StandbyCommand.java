@@ -4,11 +4,13 @@ package io.quorummq.cli.standby;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.control.site.SiteControl;
 import io.quorummq.node.standby.PrimarySite;
-import io.quorummq.node.standby.SiteControl;
+import io.quorummq.node.standby.SiteFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
@@ -68,7 +70,7 @@ public final class StandbyCommand implements Runnable {
             name = "status",
             mixinStandardHelpOptions = true,
             description =
-                    "Show the role of every node of both sites, and the lag of the standby. Exits with code 1 unless all standby nodes follow the primary.")
+                    "Show the role of every node of both sites, and the lag of the standby. Exits with code 1 unless all standby nodes could take over now.")
     int status(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson) {
         try (var control = control(home)) {
             var report = StandbyStatusReport.of(control.survey(), clock.instant());
@@ -122,7 +124,7 @@ public final class StandbyCommand implements Runnable {
             name = "promote",
             mixinStandardHelpOptions = true,
             description =
-                    "Make the site of --home the primary with the data that it has, because the primary is lost. Without --force, only say what would be lost, and exit with code 1.")
+                    "Make the site of --home the primary with the data that it has, because the primary is lost or cannot start. Without --force, only say what would be lost, and exit with code 1.")
     void promote(
             @Mixin HomeOption home,
             @Option(names = "--without", paramLabel = "ID", description = WITHOUT) @Nullable Set<String> without,
@@ -141,9 +143,12 @@ public final class StandbyCommand implements Runnable {
                                 ? ". The primary responds, so 'quorummq standby switchover' may lose nothing"
                                 : ""));
             }
+            var isRemoved = control.survey().isRemoved();
             out().println("The promotion has lost the messages " + after(control.promote(leftOut)));
             out().println(
-                            "Keep clients away from the old primary. It confirms messages until it reaches this site, and then becomes the standby.");
+                            isRemoved
+                                    ? "Keep clients away from the old primary, and stop it. It has removed this site, and so will not step down."
+                                    : "Keep clients away from the old primary. It confirms messages until it reaches this site, and then becomes the standby.");
         } catch (IOException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
@@ -178,13 +183,13 @@ public final class StandbyCommand implements Runnable {
     }
 
     private SiteControl control(HomeOption home) {
-        return new SiteControl(
-                home.home(),
-                line -> {
-                    out().println(line);
-                    out().flush();
-                },
-                clock);
+        return new SiteFiles(home.home())
+                .control(
+                        line -> {
+                            out().println(Terminal.printable(line));
+                            out().flush();
+                        },
+                        clock);
     }
 
     private PrintWriter out() {

@@ -16,6 +16,7 @@ import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.site.Site;
 import io.quorummq.control.site.SiteRole;
+import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.node.standby.PrimarySite;
 import io.quorummq.node.standby.SiteFiles;
@@ -82,7 +83,9 @@ final class StandbyCreation {
                         InstallationDirectory.ofThisProcess(), new InitialCredentialProvider(Map.of(), random), clock)
                 .createStandby(primary, place, plan, nodes != null || !machines.isEmpty());
         var standby = Site.of(ClusterConfiguration.read(homes.get(0).cluster()));
-        var pairing = SitePairing.of(Site.of(session.cluster()), standby, clock, random);
+        var running = new DurableFile(primary.peerEndpoint()).read().map(NodeAddress::of);
+        var own = Site.of(session.cluster(), running.orElse(session.cluster().own()));
+        var pairing = SitePairing.of(own, standby, clock, random);
         for (var home : homes) {
             new SiteFiles(home).join(pairing, SiteRole.STANDBY, 0);
         }
@@ -102,8 +105,8 @@ final class StandbyCreation {
 
         var out = command.getOut();
         homes.forEach(home -> out.println("Created " + home.directory()));
-        out.println("Each site must reach the other's standby ports: "
-                + ports(session.cluster().nodes()) + " on the primary, " + ports(standby.nodes()) + " on the standby");
+        out.println("Each site must reach the other's standby ports: " + ports(own.nodes()) + " on the primary, "
+                + ports(standby.nodes()) + " on the standby");
         out.println(
                 machines.isEmpty()
                         ? "Start the standby with"

@@ -5,7 +5,7 @@ import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.output.TextTable;
 import io.quorummq.control.site.SiteRole;
 import io.quorummq.control.site.SiteStatus;
-import io.quorummq.node.standby.SiteSurvey;
+import io.quorummq.control.site.SiteSurvey;
 import io.quorummq.replication.peer.NodeAddress;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * What {@code standby status} shows.
  *
- * @param isHealthy whether a primary serves clients, and every node of the other site follows it with a complete copy
+ * @param isHealthy whether a primary serves clients, and every node of the other site could take over
  */
 record StandbyStatusReport(boolean isHealthy, List<Row> nodes) {
     private static final String OK = "ok";
@@ -72,10 +72,10 @@ record StandbyStatusReport(boolean isHealthy, List<Row> nodes) {
                 until.map(time -> Math.max(0, Duration.between(time, now).toMillis()) / 1e3),
                 progress.map(SiteStatus.Progress::bytesBehind),
                 until,
-                status.map(StandbyStatusReport::state).orElse(node.failure()));
+                status.map(found -> state(found, now)).orElse(node.failure()));
     }
 
-    private static String state(SiteStatus status) {
+    private static String state(SiteStatus status, Instant now) {
         if (!status.progress().problem().isEmpty()) {
             return status.progress().problem();
         }
@@ -83,7 +83,7 @@ record StandbyStatusReport(boolean isHealthy, List<Row> nodes) {
             return status.seal() != null ? "sealed for a switchover" : status.isReady() ? OK : "not ready";
         }
         if (status.role() == SiteRole.STANDBY) {
-            return status.isReady() ? OK : "has no complete copy yet";
+            return status.obstacle(now).orElse(OK);
         }
         return status.role() == SiteRole.PREPARED
                 ? "waits for the other nodes of its site to be prepared"

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cli.Runbook;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.cli.SpreadTenant;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.NodeMetrics;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -152,25 +154,51 @@ final class PointInTimeRestoreTest {
         }
     }
 
+    @Test
+    void restoredClustersReuseNoMessageId() throws Exception {
+        var backup = directory.resolve("backup").toString();
+        var ids = new ArrayList<String>();
+        try (var cluster = ShardedCluster.started(directory.resolve("old"), 1, 1)) {
+            new Queues(cluster).create("orders");
+            cluster.command("backup", backup);
+            cluster.stop("n1");
+            cluster.start("n1");
+            ids.addAll(new Queues(cluster).send("orders", Queues.numbered("lost", 5)));
+        }
+        for (var name : List.of("first", "second")) {
+            try (var restored = new ShardedCluster(directory.resolve(name), 1, 1)) {
+                restored.commandOn("n1", "restore", backup);
+                restored.start("n1");
+                ids.addAll(new Queues(restored).send("orders", Queues.numbered(name, 5)));
+            }
+        }
+
+        assertThat(ids).map(Long::valueOf).doesNotHaveDuplicates().isSorted();
+    }
+
     private ShardedCluster archiving(Path backups) throws IOException {
         var cluster = new ShardedCluster(directory.resolve("old"), 1, 1);
-        var editor = new BrokerXmlEditor(cluster.home("n1").directory());
-        editor.replace("backup.directory:", "$0" + backups);
-        editor.replace("backup.archive.seconds:0", "backup.archive.seconds:3600");
+        enableArchive(cluster.home("n1"), backups);
         cluster.start("n1");
         awaitArchived(cluster, Instant.now());
         return cluster;
     }
 
+    static void enableArchive(InstanceDirectory home, Path backups) throws IOException {
+        var editor = new BrokerXmlEditor(home.directory());
+        editor.replace("backup.directory:", "$0" + backups);
+        editor.replace("backup.archive.seconds:0", "backup.archive.seconds:3600");
+    }
+
     /** Returns a time that separates the writes before the call from those after it, on the clock of every shard. */
-    private static Instant moment() {
+    static Instant moment() {
         var moment = Instant.now().plusMillis(100).truncatedTo(ChronoUnit.MILLIS);
         await().until(() -> Instant.now().isAfter(moment.plusMillis(100)));
         return moment;
     }
 
     /** An idle cluster is recorded once a second. */
-    private static void awaitArchived(ShardedCluster cluster, Instant time) {
+    static void awaitArchived(ShardedCluster cluster, Instant time) {
         await().atMost(ShardedCluster.PATIENCE).until(() -> {
             var asked = Instant.now();
             var lag = new NodeMetrics(cluster.metrics("n1").lines().toList()).sum("quorummq_archive_lag_seconds");

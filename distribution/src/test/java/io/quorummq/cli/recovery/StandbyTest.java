@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -31,7 +30,7 @@ final class StandbyTest {
 
     @Test
     void switchoverAndBackLoseNothingAfterSplitAndFailover() throws Exception {
-        try (var primary = primary("a", 3);
+        try (var primary = SupervisedSite.started(directory.resolve("a"), 3);
                 var standby = primary.createStandby(directory.resolve("b"), 3)) {
             var queues = new Queues(primary.cluster());
             queues.create("here", "there", "leased");
@@ -75,7 +74,9 @@ final class StandbyTest {
                         .isEqualTo(1);
             }
             promoted.forward("there", List.of("on the other site"));
-            assertThat(standby.command("standby", "switchover")).doesNotContain("Sealed");
+            assertThat(standby.command("standby", "switchover"))
+                    .contains("is the primary already")
+                    .doesNotContain("Sealed");
             assertThat(standby.cluster()
                             .commandOn("n1", "standby", "promote", "--force")
                             .output())
@@ -94,7 +95,7 @@ final class StandbyTest {
 
     @Test
     void forcedPromotionReportsItsLossAndFencesTheOldPrimary() throws Exception {
-        try (var primary = primary("a", 1);
+        try (var primary = SupervisedSite.started(directory.resolve("a"), 1);
                 var standby = primary.createStandby(directory.resolve("b"), 3)) {
             var queues = new Queues(primary.cluster());
             queues.create("orders", "waiting");
@@ -150,7 +151,7 @@ final class StandbyTest {
 
     @Test
     void wrongCertificateCorruptSegmentAndNewerFormatChangeNothing() throws Exception {
-        try (var primary = primary("a", 1);
+        try (var primary = SupervisedSite.started(directory.resolve("a"), 1);
                 var standby = primary.createStandby(directory.resolve("b"), 1)) {
             assertThat(primary.cluster()
                             .commandOn(
@@ -188,17 +189,16 @@ final class StandbyTest {
             standby.awaitOutput("could not start as a primary", "standby", "status");
             new BrokerXmlEditor(standby.cluster().home("n1").directory())
                     .replace("<broker-plugin class-name='com.example.Missing'/>", "");
+            standby.awaitSuccess("standby", "status");
             standby.stop("n1");
-            standby.start("n1");
-
             assertThat(primary.command("standby", "remove")).contains("Removed");
             primary.awaitOutput("has no standby site", "standby", "status");
             primary.createStandby(directory.resolve("c"), 1).close();
+            standby.start("n1");
             standby.awaitOutput("do not accept each other's certificates", "standby", "status");
-            assertThat(standby.cluster()
-                            .commandOn("n1", "standby", "switchover")
-                            .output())
-                    .contains("certificates");
+            standby.awaitOutput("was removed", "standby", "status");
+            assertThat(standby.failure("standby", "switchover")).contains("was removed");
+            assertThat(standby.failure("standby", "promote")).contains("will never step down");
             new Queues(primary.cluster()).create("still-serving");
         }
     }
@@ -216,13 +216,6 @@ final class StandbyTest {
                 .contains("has no complete copy");
         standby.stop("n1");
         assertThat(segment).hasBinaryContent(damaged);
-    }
-
-    private SupervisedSite primary(String name, int nodes) throws IOException {
-        var site = new SupervisedSite(new ShardedCluster(directory.resolve(name), nodes, 1));
-        site.start(Arrays.copyOf(THREE, nodes));
-        site.awaitSuccess("queue", "list");
-        return site;
     }
 
     private static Instant timeIn(String output) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs the nodes of a site in this process and changes their roles, as {@code quorummq run} does. */
@@ -27,10 +28,19 @@ final class SupervisedSite implements AutoCloseable {
     private final ShardedCluster cluster;
     private final Map<String, Runner> running = new ConcurrentHashMap<>();
 
+    private volatile boolean failsAsPrimary;
+
     private record Runner(CountDownLatch stop, CompletableFuture<Void> end) {}
 
     SupervisedSite(ShardedCluster cluster) {
         this.cluster = cluster;
+    }
+
+    static SupervisedSite started(Path directory, int nodes) throws IOException {
+        var site = new SupervisedSite(new ShardedCluster(directory, nodes, 1));
+        IntStream.rangeClosed(1, nodes).forEach(number -> site.start("n" + number));
+        site.awaitSuccess("queue", "list");
+        return site;
     }
 
     /** Creates a standby site for this one, without starting it. */
@@ -65,10 +75,21 @@ final class SupervisedSite implements AutoCloseable {
         }
     }
 
-    private static void supervise(InstanceDirectory home, CountDownLatch stop) {
+    /** Makes the nodes exit when they are promoted, for a reason that no check can foresee. */
+    void failAsPrimary(boolean fails) {
+        failsAsPrimary = fails;
+    }
+
+    private void supervise(InstanceDirectory home, CountDownLatch stop) {
         while (stop.getCount() > 0) {
-            try (var role =
-                    new NodeSupervisor(home, () -> new Node(home, InstantSource.system(), new SecureRandom()))) {
+            try (var role = new NodeSupervisor(
+                    home,
+                    InstantSource.system(),
+                    new SecureRandom(),
+                    () -> new Node(home, InstantSource.system(), new SecureRandom()))) {
+                if (failsAsPrimary && role.node().isPresent()) {
+                    return;
+                }
                 role.node().ifPresent(Node::start);
                 await().forever()
                         .pollInterval(Duration.ofMillis(50))
@@ -88,6 +109,13 @@ final class SupervisedSite implements AutoCloseable {
     String command(String... words) {
         var result = cluster.commandOn("n1", words);
         assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    /** Runs a command on n1, which must fail, and returns its output. */
+    String failure(String... words) {
+        var result = cluster.commandOn("n1", words);
+        assertThat(result.exitCode()).as(result.output()).isOne();
         return result.output();
     }
 

@@ -3,10 +3,11 @@ package io.quorummq.localcluster;
 
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
+import io.quorummq.control.site.SiteControl;
 import io.quorummq.control.site.SiteRole;
+import io.quorummq.control.site.SiteSurvey;
 import io.quorummq.core.thread.Poller;
-import io.quorummq.node.standby.SiteControl;
-import io.quorummq.node.standby.SiteSurvey;
+import io.quorummq.node.standby.SiteFiles;
 import io.quorummq.replication.ReplicationSettings;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -104,7 +105,7 @@ public final class LocalSites implements AutoCloseable {
 
     /** Returns the controls that the {@code standby} commands use on the standby site. The caller closes them. */
     public SiteControl control(Consumer<String> progress) {
-        return new SiteControl(InstanceDirectory.at(standby.get(0).home()), progress, clock);
+        return new SiteFiles(InstanceDirectory.at(standby.get(0).home())).control(progress, clock);
     }
 
     /** Waits until all primary nodes are ready, and all standby nodes have what was confirmed before this call. */

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.archive;
 
+import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.replication.backup.BackupFiles;
+import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.WriteGuard;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -27,7 +29,11 @@ public final class ArchiveLog implements Closeable {
     /** Limits what a copy of the closed segments lacks. */
     private static final Duration SEGMENT_AGE_MAX = Duration.ofMinutes(1);
 
+    /** Exists, with the number of a shard, once the source has gone back in time. */
+    private static final String DIVERGED = "diverged";
+
     private final WriteGuard guard;
+    private final LastWrites lastWrites;
     private final LongSupplier nanoTicker;
     private ArchiveSegment segment;
     private ArchivePosition position;
@@ -48,6 +54,7 @@ public final class ArchiveLog implements Closeable {
         var segments = ArchiveSegment.in(directory, cluster);
         var length = new AtomicInteger();
         position = start;
+        lastWrites = new LastWrites(directory);
         if (segments.isEmpty()) {
             segment = new ArchiveSegment(directory, 1, cluster);
             length.set(segment.create(position));
@@ -55,10 +62,15 @@ public final class ArchiveLog implements Closeable {
             segment = segments.get(segments.size() - 1);
             segment.read((record, end) -> {
                 position = record.advance(position);
+                if (record instanceof ArchivePosition) {
+                    lastWrites.load(position);
+                }
+                lastWrites.accept(record);
                 length.set(end);
                 return true;
             });
         }
+        lastWrites.load(position);
         if (Files.exists(segment.closedFile())) {
             segment = new ArchiveSegment(directory, segment.number() + 1, cluster);
             length.set(segment.create(position));
@@ -67,13 +79,37 @@ public final class ArchiveLog implements Closeable {
         openedAt = nanoTicker.getAsLong();
     }
 
-    /** Returns the cluster whose archive a directory holds, or empty if it holds none. */
-    public static Optional<UUID> clusterOf(Path directory) throws IOException {
-        var segments =
-                Files.isDirectory(directory) ? ArchiveSegment.in(directory, new UUID(0, 0)) : List.<ArchiveSegment>of();
-        return segments.isEmpty()
-                ? Optional.empty()
-                : Optional.of(segments.get(0).owner());
+    /** Creates an archive that continues a backup. */
+    public static ArchiveLog after(BackupFiles backup, Path directory, WriteGuard guard, LongSupplier nanoTicker)
+            throws IOException {
+        var metadata = BackupMetadata.read(backup.directory());
+        var start = ArchivePosition.after(metadata);
+        var lastWrites = new LastWrites(directory);
+        lastWrites.set(backup.lastWrites());
+        OwnerOnlyFiles.createDirectory(directory);
+        lastWrites.save(start);
+        return new ArchiveLog(directory, metadata.cluster(), start, guard, nanoTicker);
+    }
+
+    /** Returns whether a directory holds an archive whose source has not gone back in time. */
+    public static boolean canContinue(Path directory, UUID cluster) throws IOException {
+        return !ArchiveSegment.in(directory, cluster).isEmpty() && !Files.exists(directory.resolve(DIVERGED));
+    }
+
+    /** Fails if the source has gone back in time. That is remembered, because the source can purge the evidence. */
+    public void requireSameHistory() throws HistoryDivergedException {
+        var shard = new DurableFile(directory().resolve(DIVERGED)).read();
+        if (shard.isPresent()) {
+            throw new HistoryDivergedException(Integer.parseInt(shard.get().strip()));
+        }
+    }
+
+    void markDiverged(int shard) {
+        new DurableFile(directory().resolve(DIVERGED)).write(shard + "\n");
+    }
+
+    List<Long> lastWrites() {
+        return lastWrites.at(position);
     }
 
     private static RandomAccessFile open(ArchiveSegment segment, int length) throws IOException {
@@ -123,16 +159,23 @@ public final class ArchiveLog implements Closeable {
         file.write(bytes);
         file.getFD().sync();
         position = next;
+        lastWrites.accept(record);
         if (file.getFilePointer() >= SEGMENT_BYTES_FULL
                 || nanoTicker.getAsLong() - openedAt >= SEGMENT_AGE_MAX.toNanos()) {
             closeSegment();
         }
     }
 
-    private void closeSegment() throws IOException {
+    /** Closes the open segment too, so that a copy of the closed ones has everything. Must not follow a failure. */
+    public void finish() throws IOException {
         file.close();
+        lastWrites.save(position);
         Files.move(segment.openFile(), segment.closedFile());
         SyncedFiles.syncDirectory(directory());
+    }
+
+    private void closeSegment() throws IOException {
+        finish();
         segment = new ArchiveSegment(directory(), segment.number() + 1, cluster());
         file = open(segment, segment.create(position));
         openedAt = nanoTicker.getAsLong();
@@ -152,6 +195,7 @@ public final class ArchiveLog implements Closeable {
         }
         file = open(segment, replay.endOffset());
         position = replay.end();
+        lastWrites.set(List.of());
     }
 
     /**
@@ -165,14 +209,9 @@ public final class ArchiveLog implements Closeable {
         for (var obsolete : segments.subList(0, Math.max(0, covered - spared))) {
             obsolete.delete();
         }
-        try (var bases = Files.newDirectoryStream(directory(), ShardBase.PREFIX + "*")) {
-            for (var base : bases) {
-                var name = String.valueOf(base.getFileName());
-                var words = name.split("-", -1);
-                if (name.matches(ShardBase.PREFIX + "\\d{1,2}-\\d{1,18}")
-                        && Long.parseLong(words[2]) <= ArchivePosition.indexOf(state, Integer.parseInt(words[1]))) {
-                    FileTrees.delete(base);
-                }
+        for (var base : ShardBase.in(directory())) {
+            if (base.index() <= ArchivePosition.indexOf(state, base.shard())) {
+                FileTrees.delete(base.directoryIn(directory()));
             }
         }
     }

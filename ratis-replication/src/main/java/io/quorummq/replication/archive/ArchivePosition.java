@@ -62,6 +62,11 @@ public record ArchivePosition(List<Long> indexes, boolean isConsistent, long unt
     }
 
     @Override
+    public long latestMillis() {
+        return untilMillis;
+    }
+
+    @Override
     public byte[] encode() {
         var out = ByteBuffer.allocate(2 + (1 + indexes.size()) * Long.BYTES);
         out.put(POSITION).put((byte) (isConsistent ? 1 : 0)).putLong(untilMillis);

@@ -14,6 +14,9 @@ public sealed interface ArchiveRecord permits ArchivePosition, LogBatch, ShardBa
     /** Returns the position of an archive after this record. */
     ArchivePosition advance(ArchivePosition before);
 
+    /** Returns the latest cluster time that this record names, or 0. */
+    long latestMillis();
+
     byte[] encode();
 
     /** Decodes a record, whose entries share the buffer's memory. */

@@ -98,6 +98,11 @@ public record LogBatch(
     }
 
     @Override
+    public long latestMillis() {
+        return entries.stream().mapToLong(ShippedEntry::millis).reduce(untilMillis, Math::max);
+    }
+
+    @Override
     public byte[] encode() {
         var out = ByteBuffer.allocate(3
                 + 2 * Long.BYTES
@@ -112,6 +117,7 @@ public record LogBatch(
 
     /** Decodes another node's response. */
     public static LogBatch of(ByteBuffer response) throws IOException {
+        HistoryDivergedException.throwIfIn(response);
         if (ArchiveRecord.decode(response) instanceof LogBatch batch) {
             return batch;
         }

@@ -51,15 +51,11 @@ public final class LogFollower implements AutoCloseable {
         appendedAt = poller.nanoTicker().getAsLong() - IDLE_PERIOD.toNanos();
     }
 
-    /** Returns the directory in which a shard is copied. Files that are already there are not fetched again. */
-    public static Path stagingDirectory(Path archive, int shard) {
-        return archive.resolve(ShardBase.PREFIX + shard + ".partial");
-    }
-
     /** Reads one batch, and returns it when its entries are durable. */
     public LogBatch poll() throws IOException, InterruptedException {
+        log.requireSameHistory();
         finishCopy();
-        var batch = source.read(log.position().indexes());
+        var batch = read();
         var before = log.position();
         var after = batch.entries().isEmpty() ? batch.advance(before) : null;
         if (after == null
@@ -82,13 +78,23 @@ public final class LogFollower implements AutoCloseable {
         return batch;
     }
 
+    private LogBatch read() throws IOException, InterruptedException {
+        try {
+            return source.read(log.position().indexes(), log.lastWrites());
+        } catch (HistoryDivergedException e) {
+            log.markDiverged(e.shard());
+            throw e;
+        }
+    }
+
     private ShardBase copy(int shard, Path archive, boolean isRetry) throws IOException, InterruptedException {
         if (isRetry) {
             poller.sleep(COPY_RETRY_PAUSE);
         }
-        var staging = stagingDirectory(archive, shard);
+        var staging = archive.resolve(ShardBase.PREFIX + shard + ".partial");
+        source.seed(shard, staging, log.guard());
         source.shard(shard).copyInto(staging, log.guard(), poller);
-        var summary = StoredBackup.summaryOf(LocalDisk.forReading(staging));
+        var summary = StoredBackup.verify(LocalDisk.forReading(staging));
         var base = new ShardBase(shard, summary.position().index(), summary.clockMillis());
         FileTrees.delete(base.directoryIn(archive));
         Files.move(staging, base.directoryIn(archive));

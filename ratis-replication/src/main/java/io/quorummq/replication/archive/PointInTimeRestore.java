@@ -22,56 +22,33 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/** Restores the state of all shards at a given time, from a backup and the archive that continues it. */
+/** Restores the state of all shards at a given time, from a backup and the archives that continue it. */
 public final class PointInTimeRestore {
     /** Exists in each shard of a restored cluster until the operator resumes its deliveries. */
     public static final FileName PAUSED = new FileName("cluster/paused");
 
-    private final Path archive;
-    private final Optional<Path> backup;
     private final UUID cluster;
-    private final List<Long> start;
-    private final ArchiveReplay replay;
+    private final RestorePath path;
     private final long untilMillis;
+    private final List<String> warnings;
 
-    /**
-     * Plans a restore, and verifies the segments that it needs.
-     *
-     * @param backup a backup from before that time, or null to start from the archive's own copies
-     * @param until the time, or null for the latest that the archive reaches
-     * @throws IOException if the time cannot be restored; the message says which times can
-     */
-    public PointInTimeRestore(Path archive, UUID cluster, @Nullable Path backup, @Nullable Instant until)
-            throws IOException {
-        this.archive = archive;
+    PointInTimeRestore(UUID cluster, RestorePath path, long untilMillis, List<String> warnings) {
         this.cluster = cluster;
-        this.backup = Optional.ofNullable(backup);
-        start = backup == null ? List.of() : BackupMetadata.read(backup).indexes();
-        var wanted = until == null ? Long.MAX_VALUE : until.toEpochMilli();
-        replay = ArchiveReplay.plan(archive, cluster, start, wanted)
-                .filter(found -> found.end().untilMillis() > 0)
-                .orElseThrow(() -> new IOException(
-                        backup == null
-                                ? "there is no backup from before that time beside " + archive
-                                : archive + " does not continue the backup " + backup));
-        var reached = replay.end().untilMillis();
-        untilMillis = until == null ? Math.max(reached, replay.earliestMillis()) : wanted;
-        if (untilMillis > Math.max(reached, replay.earliestMillis())) {
-            throw new IOException(archive + " ends at " + Instant.ofEpochMilli(reached));
-        }
-        if (untilMillis < replay.earliestMillis()) {
-            var from = replay.gapMillis() > 0
-                    ? "between " + Instant.ofEpochMilli(replay.gapMillis()) + " and "
-                    : "before ";
-            throw new IOException(archive + " has no consistent state " + from
-                    + Instant.ofEpochMilli(replay.earliestMillis()) + ", because a shard was being copied");
-        }
+        this.path = path;
+        this.untilMillis = untilMillis;
+        this.warnings = List.copyOf(warnings);
+    }
+
+    /** Describes the files that could not be used, and the data that is left out. */
+    public List<String> warnings() {
+        return warnings;
     }
 
     /** Returns the time that is restored. */
@@ -86,7 +63,7 @@ public final class PointInTimeRestore {
      * @return the restored state, as if it were a backup
      */
     public BackupMetadata into(IntFunction<Path> filesOfShard) throws IOException {
-        var count = Math.max(start.size(), replay.end().indexes().size());
+        var count = path.indexes().size();
         var stores = new ArrayList<Store>();
         try {
             for (var shard = 0; shard < count; shard++) {
@@ -96,8 +73,10 @@ public final class PointInTimeRestore {
                 stores.get(shard).recover(-1);
             }
             var indexes = stores.stream().map(store -> store.applied().index()).toList();
-            replay.forEachEntry(indexes, untilMillis, entry -> entry.entry().applyTo(stores.get(entry.shard())));
-
+            var stopped = new HashSet<Integer>();
+            for (var replay : path.replays()) {
+                indexes = replay.forEachEntry(indexes, entry -> applyOrStop(entry, stores, stopped));
+            }
             var generation = Generation.latestOf(indexes).next();
             var states = new ArrayList<TableHash>();
             for (var shard = 0; shard < count; shard++) {
@@ -112,13 +91,29 @@ public final class PointInTimeRestore {
         }
     }
 
+    /** A shard stops at its first entry that was written after the time, or that depends on such an entry. */
+    private void applyOrStop(ShippedEntry entry, List<Store> stores, Set<Integer> stopped) {
+        if (stopped.contains(entry.shard())
+                || entry.millis() > untilMillis
+                || stopped.stream()
+                        .anyMatch(shard -> entry.dependencies().getOrDefault(shard, -1L)
+                                > stores.get(shard).applied().index())) {
+            stopped.add(entry.shard());
+        } else {
+            entry.entry().applyTo(stores.get(entry.shard()));
+        }
+    }
+
     private void copyStart(int shard, Disk disk) throws IOException {
-        var base = replay.bases().get(shard);
-        if (base == null) {
-            BackedUpShard.of(backup.orElseThrow(), cluster, shard).copyTo(disk);
+        var base = path.replays().stream()
+                .flatMap(replay -> Stream.ofNullable(replay.bases().get(shard))
+                        .map(found -> found.directoryIn(replay.lastSegment().directory())))
+                .reduce((earlier, later) -> later);
+        if (base.isEmpty()) {
+            BackedUpShard.of(path.backup().orElseThrow(), cluster, shard).copyTo(disk);
             return;
         }
-        try (var stored = StoredBackup.open(LocalDisk.forReading(base.directoryIn(archive)))) {
+        try (var stored = StoredBackup.open(LocalDisk.forReading(base.get()))) {
             Restore.importInto(disk, stored.manifest(), stored::read);
         }
     }

@@ -2,13 +2,16 @@
 package io.quorummq.replication.archive;
 
 import io.quorummq.core.file.FileTrees;
+import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.WriteGuard;
+import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.store.Checkpoint;
+import io.quorummq.replication.store.Generation;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
@@ -28,6 +31,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A standby node's copy of all shards: an archive, and the stores to which it is applied. The stores only ever move
@@ -35,12 +40,15 @@ import java.util.stream.IntStream;
  * replica must be closed and opened again.
  */
 public final class StandbyReplica implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(StandbyReplica.class);
+
     /** The segments that are kept for the other standby nodes, which catch up from them before a promotion. */
     private static final int SPARE_SEGMENTS = 16;
 
     private static final long CATCH_UP_BYTES_MAX = 64 << 20;
 
     private final Path directory;
+    private final Path attic;
     private final ArchiveLog log;
     private final List<Store> stores = new ArrayList<>();
     private final ExecutorService checkpointer = Threads.single("standby-checkpoint");
@@ -48,9 +56,15 @@ public final class StandbyReplica implements Closeable {
     private ArchivePosition applied = ArchivePosition.EMPTY;
     private long checkpointedSegment;
 
-    /** Opens the replica of a primary cluster in a directory, or creates it, and applies what its archive has. */
-    public StandbyReplica(Path directory, UUID primary, WriteGuard guard, LongSupplier nanoTicker) throws IOException {
+    /**
+     * Opens the replica of a primary cluster in a directory, or creates it, and applies what its archive has.
+     *
+     * @param attic receives the store of a shard that the primary has recovered, because it may hold what that has lost
+     */
+    public StandbyReplica(Path directory, Path attic, UUID primary, WriteGuard guard, LongSupplier nanoTicker)
+            throws IOException {
         this.directory = directory;
+        this.attic = attic;
         log = new ArchiveLog(directory, primary, ArchivePosition.EMPTY, guard, nanoTicker);
         checkpointedSegment = log.segmentNumber();
         try {
@@ -64,6 +78,16 @@ public final class StandbyReplica implements Closeable {
     /** Returns the directory of a shard's store in a replica's directory. */
     public static Path storeDirectory(Path directory, int shard) {
         return directory.resolve("shard-" + shard);
+    }
+
+    /** Returns whether the directory of a replica has a whole copy of any shard. */
+    public static boolean hasShards(Path directory) throws IOException {
+        return Files.exists(storeDirectory(directory, 0))
+                || !ShardBase.in(directory).isEmpty();
+    }
+
+    Path directory() {
+        return directory;
     }
 
     public ArchiveLog log() {
@@ -88,11 +112,15 @@ public final class StandbyReplica implements Closeable {
             applied = position;
         } else if (position.isConsistent()) {
             replay();
+        } else if (checkpoints.isDone()) {
+            awaitCheckpoints();
+            beginCheckpoints(false); // A store that is put aside must be readable without the archive.
         }
         if (checkpoints.isDone() && log.segmentNumber() > checkpointedSegment) {
             awaitCheckpoints();
             log.deleteCoveredBy(checkpointedIndexes(), SPARE_SEGMENTS);
-            beginCheckpoints();
+            beginCheckpoints(false);
+            checkpointedSegment = log.segmentNumber();
         }
     }
 
@@ -108,7 +136,7 @@ public final class StandbyReplica implements Closeable {
     /** Opens the stores at their checkpoints, and applies the archive up to its last consistent state. */
     private void replay() throws IOException {
         closeStores();
-        var plan = ArchiveReplay.plan(directory, log.cluster(), checkpointedIndexes(), Long.MAX_VALUE);
+        var plan = ArchiveReplay.plan(directory, log.cluster(), checkpointedIndexes());
         var isBroken = plan.map(
                         found -> found.end().untilMillis() < log.position().untilMillis())
                 .orElse(log.position().untilMillis() > 0);
@@ -127,7 +155,7 @@ public final class StandbyReplica implements Closeable {
             stores.add(store);
             store.recover(index);
         }
-        replay.forEachEntry(indexes(), Long.MAX_VALUE, entry -> entry.entry().applyTo(stores.get(entry.shard())));
+        replay.forEachEntry(indexes(), entry -> entry.entry().applyTo(stores.get(entry.shard())));
         applied = replay.end();
     }
 
@@ -135,7 +163,19 @@ public final class StandbyReplica implements Closeable {
         var store = storeDirectory(directory, base.shard());
         var replaced = directory.resolve("replaced");
         FileTrees.delete(replaced);
-        if (Files.exists(store)) {
+        var generation = Generation.ofIndex(base.index());
+        if (Files.exists(store)
+                && generation.isAfter(Generation.ofIndex(checkpointedIndexes().get(base.shard())))) {
+            var kept = ShardId.abandonedIn(attic, base.shard(), generation);
+            OwnerOnlyFiles.createDirectory(kept);
+            SyncedFiles.syncDirectory(attic);
+            Files.move(store, ShardId.filesIn(kept));
+            SyncedFiles.syncDirectory(kept);
+            LOG.warn(
+                    "Shard {} of the primary was recovered. Moved this node's old copy to {}, which can be deleted afterward",
+                    base.shard(),
+                    kept);
+        } else if (Files.exists(store)) {
             Files.move(store, replaced);
         }
         Files.move(base.directoryIn(directory), store);
@@ -157,13 +197,12 @@ public final class StandbyReplica implements Closeable {
                 .toList();
     }
 
-    private void beginCheckpoints() {
+    private void beginCheckpoints(boolean includesUnchanged) {
         var begun = stores.stream()
-                .filter(store -> !store.applied().equals(store.checkpointed()))
+                .filter(store -> includesUnchanged || !store.applied().equals(store.checkpointed()))
                 .map(Store::checkpoint)
                 .toList();
         checkpoints = CompletableFuture.runAsync(() -> begun.forEach(Checkpoint::finish), checkpointer);
-        checkpointedSegment = log.segmentNumber();
     }
 
     private void awaitCheckpoints() throws IOException {
@@ -179,7 +218,7 @@ public final class StandbyReplica implements Closeable {
     public void dropUnapplied() throws IOException {
         if (applied.isConsistent() && !log.position().isConsistent()) {
             awaitCheckpoints();
-            log.truncateAfter(ArchiveReplay.plan(directory, log.cluster(), checkpointedIndexes(), Long.MAX_VALUE)
+            log.truncateAfter(ArchiveReplay.plan(directory, log.cluster(), checkpointedIndexes())
                     .orElseThrow());
         }
     }
@@ -191,13 +230,13 @@ public final class StandbyReplica implements Closeable {
      */
     public LogBatch entriesAfter(List<Long> other) throws IOException {
         var behind = "it is too far behind to catch up";
-        var replay = ArchiveReplay.plan(directory, log.cluster(), other, Long.MAX_VALUE)
+        var replay = ArchiveReplay.plan(directory, log.cluster(), other)
                 .filter(found ->
                         found.bases().isEmpty() && found.end().indexes().equals(applied.indexes()))
                 .orElseThrow(() -> new IOException(behind));
         var entries = new ArrayList<ShippedEntry>();
         var bytes = new AtomicLong();
-        replay.forEachEntry(other, Long.MAX_VALUE, entry -> {
+        replay.forEachEntry(other, entry -> {
             if (bytes.addAndGet(entry.encodedBytes()) <= CATCH_UP_BYTES_MAX) {
                 entries.add(entry);
             }
@@ -214,10 +253,10 @@ public final class StandbyReplica implements Closeable {
                 stores.stream().map(store -> store.tableHash().get()).toList());
     }
 
-    /** Makes the stores durable without the archive. */
+    /** Makes the stores durable without the archive, and replaces manifests that may have decayed. */
     public void checkpoint() throws IOException {
         awaitCheckpoints();
-        beginCheckpoints();
+        beginCheckpoints(true);
         awaitCheckpoints();
     }
 

@@ -24,6 +24,7 @@ public final class ReplicatedStorage implements Storage {
     private final FencingErrorListener errors;
     private final UUID group;
     private final Path disk;
+    private final long firstId;
 
     /**
      * Creates the storage.
@@ -32,8 +33,10 @@ public final class ReplicatedStorage implements Storage {
      * @param group the ID of the Raft group, which is the broker's node ID on every node
      * @param disk an existing directory on the disk of the replicated files; its free space determines whether
      *     producers are blocked
+     * @param firstId the lowest ID that the engine may give to a message or a record
      */
-    public ReplicatedStorage(LeaderFiles files, UUID group, Path disk) {
+    public ReplicatedStorage(LeaderFiles files, UUID group, Path disk, long firstId) {
+        this.firstId = firstId;
         this.errors = new FencingErrorListener(files);
         this.group = group;
         this.disk = disk;
@@ -44,7 +47,7 @@ public final class ReplicatedStorage implements Storage {
         var config = engine.server().getConfiguration();
         enforceReplicationSettings(config);
         requireSameFileSize(errors.files(), config.getJournalFileSize());
-        var journals = new ReplicatedStorageManager(engine, errors, disk.toFile());
+        var journals = new ReplicatedStorageManager(engine, errors, disk.toFile(), firstId);
         engine.server().getCriticalAnalyzer().add(journals);
         return journals;
     }

@@ -5,7 +5,6 @@ import io.quorummq.core.artemis.storage.SettingsCheckingStorageManager;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
-import io.quorummq.replication.store.Generation;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +43,10 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     /** The IDs of new queues, keyed by the transaction that Artemis has yet to commit. */
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
 
-    ReplicatedStorageManager(Storage.Engine engine, FencingErrorListener errors, File local) {
+    ReplicatedStorageManager(Storage.Engine engine, FencingErrorListener errors, File local, long firstId) {
         super(engine, errors);
         this.local = local;
-        this.firstId = Generation.ofIndex(errors.files().appliedIndex()).firstStorageId();
+        this.firstId = firstId;
         // The page cache is still empty while the journal is loaded, so its share of the heap can be used.
         this.pruneAfterBytes = engine.paging().budget().bytes(Share.PAGE_CACHE);
     }

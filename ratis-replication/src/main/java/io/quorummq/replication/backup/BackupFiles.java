@@ -14,9 +14,12 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Verifies and deletes the files of a backup. */
 public record BackupFiles(Path directory) {
@@ -45,6 +48,21 @@ public record BackupFiles(Path directory) {
             });
         }
         return metadata;
+    }
+
+    /** Returns the cluster time of the last write of each shard, or 0. */
+    public List<Long> lastWrites() throws IOException {
+        var metadata = readComplete();
+        try {
+            return IntStream.range(0, metadata.shards().size())
+                    .mapToObj(shard -> new BackedUpShard(this, metadata, shard)
+                            .time()
+                            .orElse(Instant.EPOCH)
+                            .toEpochMilli())
+                    .toList();
+        } catch (DamageException | FormatException | StoreFailureException e) {
+            throw new IOException(directory + ": " + e.getMessage(), e);
+        }
     }
 
     /** Returns the metadata, provided that no shard is missing. */

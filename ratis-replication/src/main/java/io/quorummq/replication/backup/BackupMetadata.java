@@ -59,7 +59,7 @@ public record BackupMetadata(UUID cluster, List<TableHash> shards, Instant taken
         return shards.stream().map(shard -> shard.position().index()).toList();
     }
 
-    /** Returns the latest generation of the shards, with which all of them continue after a restore. */
+    /** Returns the latest generation of the shards. */
     public Generation generation() {
         return Generation.latestOf(indexes());
     }

@@ -5,7 +5,6 @@ import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.FormatException;
 import io.quorummq.replication.store.Generation;
-import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreFailureException;
@@ -13,7 +12,6 @@ import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.StoredBackup;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -50,14 +48,12 @@ public interface ShardOrigin {
     /** Writes a durable store to an empty disk, without changing the origin, and returns its hash. */
     TableHash copyTo(Disk disk) throws IOException;
 
-    /** Writes a verified store to an absent directory, as the state with which a new Raft group begins. */
-    default void beginGeneration(Path files, Generation generation) throws IOException {
+    /** Writes a verified store to an empty disk, as the state with which a new Raft group begins. */
+    default void beginGeneration(Disk disk, Generation generation) throws IOException {
         try {
-            var disk = new LocalDisk(files);
+
             copyTo(disk);
-            try (var stored = StoredBackup.open(disk)) {
-                stored.blocks().forEach(stored::read);
-            }
+            StoredBackup.verify(disk);
             StoredBackup.beginGeneration(disk, generation);
         } catch (DamageException | FormatException | StoreFailureException e) {
             throw new IOException(e.getMessage(), e);

@@ -13,7 +13,7 @@ public final class CorruptLogException extends IOException {
 
     CorruptLogException(Path file, long offset, String damage) {
         super("the Raft log is corrupt: " + file + " at offset " + offset + ": " + damage
-                + ". This node will not start, because it must not vote with a damaged log. Replace it"
+                + ". This node will not start, because it must not vote with a damaged log. A single node needs a restore from a backup. In a cluster, replace it"
                 + " with: quorummq cluster replace");
     }
 }

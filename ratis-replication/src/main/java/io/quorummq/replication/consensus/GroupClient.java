@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Submits this node's own requests to its Raft group in process, without using the network: log entries, checkpoints,
  * membership changes and leadership transfers.
  */
-final class GroupClient implements LogSink, LeadershipControl {
+final class GroupClient implements LogSink, LeadershipControl, ThirdCopy.Group {
     private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
     private static final long CHECKPOINT_REQUEST_MILLIS_MAX = 60_000;
     private static final long STEP_DOWN_MILLIS_MAX = 3_000;
@@ -49,6 +50,7 @@ final class GroupClient implements LogSink, LeadershipControl {
     private final Membership membership;
     private final ReplicationMetrics metrics;
     private final FollowerLag lag;
+    private final ThirdCopy thirdCopy;
     private final LongSupplier nanoTicker;
     private final AtomicLong calls = new AtomicLong();
 
@@ -64,6 +66,12 @@ final class GroupClient implements LogSink, LeadershipControl {
         self = RaftPeerConverter.peerId(member);
         group = division.getGroup().getGroupId();
         membership = new Membership(resources.shard().name(), member, server, division, id, calls::incrementAndGet);
+        thirdCopy = new ThirdCopy(
+                resources.shard().name(), resources.node().settings().thirdCopyWait(), this, nanoTicker);
+    }
+
+    ThirdCopy thirdCopy() {
+        return thirdCopy;
     }
 
     Membership membership() {
@@ -74,8 +82,8 @@ final class GroupClient implements LogSink, LeadershipControl {
     public CompletableFuture<Outcome> submit(ByteBuffer entry) {
         var begun = nanoTicker.getAsLong();
 
-        return send(entry).thenApply(reply -> {
-            var outcome = reply.getContent().equals(FileStateMachine.APPLIED.getContent())
+        return write(entry).thenCompose(this::afterThirdCopy).thenApply(reply -> {
+            var outcome = reply.getMessage().getContent().equals(FileStateMachine.APPLIED.getContent())
                     ? Outcome.APPLIED
                     : Outcome.DROPPED;
             metrics.committed(nanoTicker.getAsLong() - begun);
@@ -83,23 +91,58 @@ final class GroupClient implements LogSink, LeadershipControl {
         });
     }
 
+    private CompletableFuture<RaftClientReply> afterThirdCopy(RaftClientReply reply) {
+        return thirdCopy.isAwaited()
+                ? thirdCopy.await(reply.getLogIndex()).thenApply(stored -> reply)
+                : CompletableFuture.completedFuture(reply);
+    }
+
     /**
      * Submits an entry. The future completes with the state machine's reply once the entry has been applied on this
      * node.
      */
     CompletableFuture<Message> send(ByteBuffer entry) {
+        return write(entry).thenApply(RaftClientReply::getMessage);
+    }
+
+    private CompletableFuture<RaftClientReply> write(ByteBuffer entry) {
+        return request(RaftClientRequest.writeRequestType(), Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)));
+    }
+
+    @Override
+    public CompletableFuture<Void> onAllMembers(long index) {
+        return request(RaftClientRequest.watchRequestType(index, ReplicationLevel.ALL), Message.EMPTY)
+                .thenAccept(reply -> {});
+    }
+
+    @Override
+    public int size() {
+        return division.getRaftConf().getCurrentPeers().size();
+    }
+
+    @Override
+    public boolean isLeader() {
+        return division.getInfo().isLeader();
+    }
+
+    @Override
+    public long committedIndex() {
+        return division.getRaftLog().getLastCommittedIndex();
+    }
+
+    private CompletableFuture<RaftClientReply> request(RaftClientRequest.Type type, Message message) {
         var request = RaftClientRequest.newBuilder()
                 .setClientId(id)
                 .setServerId(self)
                 .setGroupId(group)
                 .setCallId(calls.incrementAndGet())
-                .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
-                .setType(RaftClientRequest.writeRequestType())
+                .setMessage(message)
+                .setType(type)
                 .build();
         try {
             return ((RaftClientAsynchronousProtocol) division)
                     .submitClientRequestAsync(request)
-                    .thenApply(reply -> successful(reply).getMessage());
+                    .thenApply(GroupClient::successful);
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

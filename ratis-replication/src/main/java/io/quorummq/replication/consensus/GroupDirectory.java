@@ -93,7 +93,7 @@ final class GroupDirectory {
             throw new IOException(
                     "there is no vote in " + vote + ", the file in which Raft stores its term and vote: member "
                             + self.id() + " (node " + self.label()
-                            + ") lost its data and must not vote under its old identity. Admit it as a new member with:"
+                            + ") lost its data and must not vote under its old identity. A single node needs a restore from a backup. In a cluster, admit it as a new member with:"
                             + " quorummq cluster replace " + self.label());
         }
     }

@@ -60,6 +60,9 @@ public interface GroupMember extends AutoCloseable {
     /** Returns how far each follower is behind this leader, or an empty list if this node is not the leader. */
     List<ReplicaLag> lags();
 
+    /** Returns whether this leader confirms writes with two copies although its settings ask for three. */
+    boolean isThirdCopyMissing();
+
     /** Returns the current replication metrics. They are also available while the member is closed. */
     ReplicationMetricsSnapshot figures();
 

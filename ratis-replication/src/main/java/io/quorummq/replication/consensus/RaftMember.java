@@ -489,6 +489,13 @@ public final class RaftMember implements GroupMember {
         return standing.running().map(RunningMember::lags).orElse(List.of());
     }
 
+    @Override
+    public boolean isThirdCopyMissing() {
+        return standing.running()
+                .filter(member -> member.client().thirdCopy().isMissing())
+                .isPresent();
+    }
+
     /** Submits an entry directly, bypassing the leader's writer, to simulate a late submission from an earlier term. */
     CompletableFuture<Outcome> submit(ByteBuffer entry) {
         return requireRunning().client().submit(entry);

@@ -36,6 +36,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param followerLag how long entries may be batched for one follower while the others form the majority; zero
  *     disables this
  * @param newMemberSilenceMin how long a joining node may be unresponsive, unless three election timeouts are longer
+ * @param thirdCopyWait how long a group of three waits for its last member before it confirms a write; zero disables this
  */
 public record RaftSettings(
         Duration electionTimeoutMin,
@@ -49,7 +50,8 @@ public record RaftSettings(
         Duration checkpointInterval,
         LogWriterLimits writing,
         Duration followerLag,
-        Duration newMemberSilenceMin) {
+        Duration newMemberSilenceMin,
+        Duration thirdCopyWait) {
 
     /** The largest entry that Ratis accepts, including its own envelope. */
     static final int LOG_ENTRY_BYTES_MAX = 4 << 20;
@@ -100,7 +102,8 @@ public record RaftSettings(
                 Duration.ofMinutes(1),
                 LogWriterLimits.DEFAULT,
                 FOLLOWER_LAG,
-                NEW_MEMBER_SILENCE_MIN);
+                NEW_MEMBER_SILENCE_MIN,
+                Duration.ZERO);
     }
 
     /**
@@ -121,7 +124,8 @@ public record RaftSettings(
                 checkpointInterval,
                 writing,
                 followerLag,
-                newMemberSilenceMin);
+                newMemberSilenceMin,
+                thirdCopyWait);
     }
 
     /** Returns a copy with the given log sizes. */
@@ -138,7 +142,8 @@ public record RaftSettings(
                 checkpointInterval,
                 writing,
                 followerLag,
-                newMemberSilenceMin);
+                newMemberSilenceMin,
+                thirdCopyWait);
     }
 
     /** Returns a copy with the given checkpoint interval. */
@@ -155,7 +160,8 @@ public record RaftSettings(
                 interval,
                 writing,
                 followerLag,
-                newMemberSilenceMin);
+                newMemberSilenceMin,
+                thirdCopyWait);
     }
 
     /** Returns a copy with the given limits for the log writer. */
@@ -172,7 +178,8 @@ public record RaftSettings(
                 checkpointInterval,
                 limits,
                 followerLag,
-                newMemberSilenceMin);
+                newMemberSilenceMin,
+                thirdCopyWait);
     }
 
     /** Returns a copy with the given follower lag. */
@@ -189,7 +196,26 @@ public record RaftSettings(
                 checkpointInterval,
                 writing,
                 lag,
-                newMemberSilenceMin);
+                newMemberSilenceMin,
+                thirdCopyWait);
+    }
+
+    /** Returns a copy with the given wait for the third copy. */
+    public RaftSettings withThirdCopyWait(Duration wait) {
+        return new RaftSettings(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                requestTimeout,
+                stepDownWait,
+                segmentBytes,
+                preallocatedBytes,
+                keptCheckpoints,
+                checkpointLogBytes,
+                checkpointInterval,
+                writing,
+                followerLag,
+                newMemberSilenceMin,
+                wait);
     }
 
     /** Returns a copy with the given time for which a joining node may be unresponsive. */
@@ -206,7 +232,8 @@ public record RaftSettings(
                 checkpointInterval,
                 writing,
                 followerLag,
-                silence);
+                silence,
+                thirdCopyWait);
     }
 
     /**

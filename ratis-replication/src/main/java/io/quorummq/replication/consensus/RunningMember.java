@@ -113,7 +113,8 @@ final class RunningMember {
                 RaftGroupId.valueOf(lasting.shard().groupId()), RaftPeerConverter.peers(contents.first()));
         var last = contents.last();
         var alone = last.size() == 1 && last.get(0).id().equals(node.self().id());
-        var lag = new FollowerLag(node.settings().followerLag(), ticker);
+        var lag = new FollowerLag(
+                node.settings().followerLag(), node.settings().thirdCopyWait().isZero() ? 2 : 3, ticker);
         server = node.server(group, machine, lasting.directory().raft(), alone, lag);
         division = server.getDivision(group.getGroupId());
         timeouts = ElectionTimeouts.install(shard, division, ticker);
@@ -247,6 +248,7 @@ final class RunningMember {
             leaderRole.leadership().ifPresent(leadership -> leadership.log().fenceIfOverdue());
             fenceIfMajorityIsLost(contact);
             leaderRole.stepDownIfStuck();
+            client.thirdCopy().tick();
             time.tick();
             lasting.leaderWatch().poll();
             unsound.check();

@@ -3,6 +3,7 @@ package io.quorummq.replication.consensus;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.replication.store.Generation;
 import java.nio.file.Path;
 import java.util.UUID;
 
@@ -46,5 +47,10 @@ public record ShardId(String name, UUID groupId) {
     /** Returns the location of this shard's Raft log under a node's data directory. */
     public Path raftDirectory(Path data) {
         return directory(data).resolve("raft");
+    }
+
+    /** Returns where a node keeps the root directory of a shard that a recovery has replaced. */
+    public static Path abandonedIn(Path data, int shard, Generation recovery) {
+        return data.resolve("abandoned-shard-" + shard + "-" + recovery);
     }
 }

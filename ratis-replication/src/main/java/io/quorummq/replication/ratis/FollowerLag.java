@@ -29,6 +29,7 @@ public final class FollowerLag {
     private static final int PATIENCE_IN_USUAL_TIMES = 3;
 
     private final long lagNanos;
+    private final int copies;
     private final LongSupplier nanoTicker;
     private final List<FollowerPacing> followers = new ArrayList<>();
     private @Nullable FollowerPacing late;
@@ -39,8 +40,10 @@ public final class FollowerLag {
      * Creates an instance.
      *
      * @param lag how long entries may be batched for the lagging follower; zero disables batching
+     * @param copies the number of copies for which a write waits at least, none of which may lag
      */
-    public FollowerLag(Duration lag, LongSupplier nanoTicker) {
+    public FollowerLag(Duration lag, int copies, LongSupplier nanoTicker) {
+        this.copies = copies;
         this.lagNanos = lag.toNanos();
         this.nanoTicker = nanoTicker;
     }
@@ -78,7 +81,7 @@ public final class FollowerLag {
 
     private void choose(int voters, long now) {
         if (handOvers == 0
-                && voters > 2
+                && voters > copies
                 && followers.size() == voters - 1
                 && followers.stream()
                         .allMatch(follower -> follower.answers == TRIAL_ANSWERS && follower.usualNanos < lagNanos)) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
@@ -14,8 +16,16 @@ public record Generation(int number) implements Comparable<Generation> {
 
     private static final long INDEXES = 1_000_000_000_000L;
 
-    /** Artemis reserves 2^31 IDs at a time, so a generation has room for 32,768 failovers. */
+    /** Artemis reserves 2^31 IDs at a time. Even without the clock, a generation leaves each shard room for 1,024 failovers. */
     private static final int STORAGE_ID_BITS = 46;
+
+    /** The clock outruns any engine, and IDs remain exact in JavaScript until about 2040. */
+    private static final int ID_BITS_PER_MILLISECOND = 14;
+
+    private static final Instant ID_EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+
+    /** Stored names have room for 18 digits, however far a clock is ahead. */
+    private static final long ID_MILLIS_MAX = Duration.ofDays(500 * 365).toMillis();
 
     private static final int NUMBER_MAX = 100_000;
 
@@ -44,9 +54,13 @@ public record Generation(int number) implements Comparable<Generation> {
         return new LogPosition(StoredBackup.RESTORED.term(), number * INDEXES + StoredBackup.RESTORED.index());
     }
 
-    /** Returns the lowest ID that an engine may give to a message or a record. */
-    public long firstStorageId() {
-        return (long) number << STORAGE_ID_BITS;
+    /**
+     * Returns the number above which messages and records get their IDs. It depends on when the generation began, because a
+     * copy cannot know which generations its lost history or other copies have reached.
+     */
+    public long storageIdFloor(Instant begun) {
+        var millis = Math.min(Math.max(0, begun.toEpochMilli() - ID_EPOCH.toEpochMilli()), ID_MILLIS_MAX);
+        return ((long) number << STORAGE_ID_BITS) + (millis << ID_BITS_PER_MILLISECOND);
     }
 
     public boolean isAfter(Generation other) {

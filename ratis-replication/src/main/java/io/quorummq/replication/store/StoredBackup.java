@@ -56,6 +56,16 @@ public final class StoredBackup implements AutoCloseable {
         }
     }
 
+    /** Reads a store that is at its last checkpoint, and fails if any of it is missing or damaged. */
+    public static Summary verify(Disk disk) throws IOException {
+        try (var stored = open(disk)) {
+            stored.blocks().forEach(stored::read);
+            return summaryOf(disk);
+        } catch (DamageException | FormatException | StoreFailureException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     /**
      * The state of a store's last checkpoint.
      *

@@ -16,6 +16,7 @@ import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;
+import io.quorummq.replication.store.StoredBackup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -122,7 +123,8 @@ final class ArchiveTest {
             log.deleteCoveredBy(List.of(3L, 1L), 0);
 
             assertThat(log.directory().toFile().list())
-                    .containsExactlyInAnyOrder("000000000003.log", "000000000004.log", "000000000005.open");
+                    .containsExactlyInAnyOrder(
+                            "000000000003.log", "000000000004.log", "000000000005.open", "last-writes.open");
         }
     }
 
@@ -168,13 +170,57 @@ final class ArchiveTest {
         }
     }
 
+    @Test
+    void latestHasTheWritesOfAHealthyShardAndNamesTheOther() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(new LogBatch(List.of(entry(0, 2, 60_000, Map.of())), 0, false, 0, Set.of()));
+        }
+
+        var latest =
+                new BackupCatalog(directory.resolve("archive")).ofOnlyCluster().latest();
+
+        assertThat(restore(latest.time().toEpochMilli())).containsExactly("c", "");
+        assertThat(latest.warnings()).singleElement().asString().contains("missing from shard 1,");
+    }
+
+    @Test
+    void lastWritesOutliveTheirSegments() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(tail(100, entry(0, 2, 90, Map.of())));
+            log.finish();
+        }
+        open("archive").finish();
+
+        try (var log = open("archive")) {
+            assertThat(log.lastWrites()).containsExactly(90L, 10L);
+        }
+    }
+
+    @Test
+    void standbyKeepsItsCopyOfAShardThatThePrimaryHasRecovered() throws IOException {
+        consistentLog("standby").close();
+        try (var replica = standby("standby")) {
+            receive(replica, tail(100, entry(1, 2, 100, Map.of())));
+            receive(replica, LogBatch.missing(1));
+            replica.log()
+                    .append(base(
+                            replica.log(), 1, Generation.FIRST.next().start().index(), 200));
+            receive(replica, tail(300));
+            assertThat(replica.stores()).map(ArchiveTest::letters).containsExactly("", "");
+        }
+
+        try (var kept = StoredBackup.open(LocalDisk.forReading(directory.resolve("abandoned-shard-1-1/files")))) {
+            assertThat(kept.text(LETTERS)).contains("c");
+        }
+    }
+
     private static void receive(StandbyReplica replica, LogBatch batch) throws IOException {
         replica.log().append(batch);
         replica.apply(batch);
     }
 
     private StandbyReplica standby(String name) throws IOException {
-        return new StandbyReplica(directory.resolve(name), CLUSTER, WriteGuard.NONE, () -> nanos);
+        return new StandbyReplica(directory.resolve(name), directory, CLUSTER, WriteGuard.NONE, () -> nanos);
     }
 
     private ArchiveLog open(String name) throws IOException {
@@ -217,7 +263,9 @@ final class ArchiveTest {
     /** Returns the letters of each shard at the given time. */
     private List<String> restore(long millis) throws IOException {
         var target = Files.createTempDirectory(directory, "restored");
-        new PointInTimeRestore(directory.resolve("archive"), CLUSTER, null, Instant.ofEpochMilli(millis))
+        new BackupCatalog(directory.resolve("archive"))
+                .ofOnlyCluster()
+                .at(Instant.ofEpochMilli(millis))
                 .into(shard -> target.resolve("shard-" + shard));
         var letters = new ArrayList<String>();
         for (var shard = 0; shard < 2; shard++) {

@@ -68,7 +68,7 @@ public final class EngineFixture {
     }
 
     Storage storage(LeaderFiles files) {
-        return new ReplicatedStorage(files, GROUP, home);
+        return new ReplicatedStorage(files, GROUP, home, 0);
     }
 
     EmbeddedArtemis engine(Storage storage) throws IOException {

@@ -110,7 +110,7 @@ public final class SingleNodeStorage implements Storage, AutoCloseable {
             member = raft;
             raft.open(isNew ? RaftMember.StartupMode.FIRST_START : RaftMember.StartupMode.RESTART);
             var leadership = handler.begun.orTimeout(30, TimeUnit.SECONDS).join();
-            return new ReplicatedStorage(new LeaderFiles(leadership, state.store()), SHARD.groupId(), data);
+            return new ReplicatedStorage(new LeaderFiles(leadership, state.store()), SHARD.groupId(), data, 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

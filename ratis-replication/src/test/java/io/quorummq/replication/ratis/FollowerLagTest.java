@@ -12,7 +12,7 @@ final class FollowerLagTest {
 
     private long now;
     private int wakes;
-    private FollowerLag lag = new FollowerLag(Duration.ofMillis(50), () -> now);
+    private FollowerLag lag = new FollowerLag(Duration.ofMillis(50), 2, () -> now);
     private FollowerLag.FollowerPacing near = lag.join(() -> {});
     private FollowerLag.FollowerPacing far = lag.join(() -> wakes++);
 
@@ -82,7 +82,7 @@ final class FollowerLagTest {
 
     @Test
     void zeroLagDisablesBatching() {
-        lag = new FollowerLag(Duration.ZERO, () -> now);
+        lag = new FollowerLag(Duration.ZERO, 2, () -> now);
         near = lag.join(() -> {});
         far = lag.join(() -> {});
 

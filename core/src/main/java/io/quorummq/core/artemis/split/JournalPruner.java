@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.split;
 
 import io.quorummq.core.artemis.tenant.TenantRecords;
+import io.quorummq.core.message.ShardIds;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -23,9 +24,6 @@ public record JournalPruner(SplitSide side, int newShard, Set<Long> movingTransa
      * not running, counts up from 0 and never gets this far.
      */
     private static final long DEFAULT_TENANT_RECORD_ID = 1L << 62;
-
-    /** The new shard of a range generates ids from its number times 2^44. They remain exact in JavaScript. */
-    private static final int SHARD_ID_BITS = 44;
 
     public JournalPruner {
         movingTransactions = Set.copyOf(movingTransactions);
@@ -67,7 +65,7 @@ public record JournalPruner(SplitSide side, int newShard, Set<Long> movingTransa
 
     /** Keeps two shards of one tenant from giving the same ids to different queues, topics and messages. */
     private void skipIds(JournalImpl journal, BindingsPruner bindings) throws Exception {
-        var first = (long) newShard << SHARD_ID_BITS;
+        var first = ShardIds.afterSplit(bindings.idCounter(), newShard);
         if (bindings.idCounter() < first) {
             journal.appendAddRecord(
                     first,

@@ -4,22 +4,19 @@ package io.quorummq.node.backup;
 import io.quorummq.control.protocol.ScheduledBackupStatus.TimeSpan;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.replication.archive.BackupCatalog;
 import io.quorummq.replication.backup.BackupFiles;
 import io.quorummq.replication.backup.BackupMetadata;
+import io.quorummq.replication.backup.ScheduledBackup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -30,17 +27,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The directory of the scheduled backups, which several nodes and clusters may share.
  *
- * <p>A backup is a subdirectory such as {@code 20260131T020000Z-n1-3f2a9c1e}, named after its start, its node and its
- * cluster. The name ends in {@code .partial} until the backup has been verified. Entries with other names are ignored.
+ * <p>Entries that are neither a {@link ScheduledBackup} nor an archive of this cluster are ignored.
  */
 final class BackupDirectory {
-    static final String ARCHIVE_PREFIX = "archive-";
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupDirectory.class);
-    private static final String PARTIAL = ".partial";
-    private static final int CLUSTER_ID_CHARACTERS = 8;
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The age at which the partial backup of another node counts as abandoned. */
     private static final Duration ABANDONED_AFTER = Duration.ofDays(7);
@@ -49,9 +40,6 @@ final class BackupDirectory {
     private final UUID cluster;
     private final String node;
     private final String clusterSuffix;
-    private final Pattern names;
-
-    private record Entry(Path path, Instant started, String node, boolean isPartial) {}
 
     /** A verified backup. */
     record Stored(Path path, BackupMetadata metadata) {}
@@ -60,17 +48,32 @@ final class BackupDirectory {
         this.root = root;
         this.cluster = cluster;
         this.node = node.replaceAll("[^\\w.-]", "_");
-        clusterSuffix = "-" + cluster.toString().substring(0, CLUSTER_ID_CHARACTERS);
-        names = Pattern.compile("(\\d{8}T\\d{6}Z)-([\\w.-]+)" + clusterSuffix + "(" + Pattern.quote(PARTIAL) + ")?");
+        clusterSuffix = ScheduledBackup.suffixOf(cluster);
     }
 
     Path path() {
         return root;
     }
 
-    /** Returns the directory of this node's log archive. */
-    Path archive() {
-        return root.resolve(ARCHIVE_PREFIX + node + clusterSuffix);
+    /** Returns the only name that release 0.4.0 gives to this node's archive. */
+    Path plainArchive() {
+        return root.resolve(BackupCatalog.ARCHIVE_PREFIX + node + clusterSuffix);
+    }
+
+    /** Returns a name that no earlier archive has had, so that a copy of this directory keeps all of them. */
+    Path newArchive(Instant now, UUID random) {
+        return Path.of(plainArchive() + "-" + ScheduledBackup.TIME.format(now) + "-"
+                + random.toString().substring(0, 4));
+    }
+
+    /** Returns this node's archives, newest first. */
+    List<Path> archives() throws IOException {
+        var name = Pattern.compile(Pattern.quote(plainArchive().toString()) + "(-\\d{8}T\\d{6}Z-[0-9a-f]{4})?");
+        try (var paths = Files.list(root)) {
+            return paths.filter(path -> name.matcher(path.toString()).matches() && Files.isDirectory(path))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        }
     }
 
     /** Returns the verified backups, newest first. */
@@ -94,11 +97,11 @@ final class BackupDirectory {
 
     /** Returns the directory into which to write a backup that starts at the given time. */
     Path partial(Instant started) {
-        return root.resolve(name(started) + PARTIAL);
+        return root.resolve(name(started) + ScheduledBackup.PARTIAL);
     }
 
     private String name(Instant started) {
-        return TIME.format(started) + "-" + node + clusterSuffix;
+        return ScheduledBackup.TIME.format(started) + "-" + node + clusterSuffix;
     }
 
     /** Verifies a backup that has been written to {@link #partial}, and returns the path that it has from then on. */
@@ -112,7 +115,7 @@ final class BackupDirectory {
     /** Deletes what failed and interrupted backups have left. This node must not be writing one. */
     void deletePartial(Instant now) throws IOException {
         delete(entries().stream()
-                .filter(Entry::isPartial)
+                .filter(ScheduledBackup::isPartial)
                 .filter(entry -> entry.node().equals(node)
                         || entry.started().plus(ABANDONED_AFTER).isBefore(now))
                 .toList());
@@ -133,7 +136,7 @@ final class BackupDirectory {
         }
     }
 
-    private static boolean isIntact(Entry entry, BooleanSupplier isCanceled) {
+    private static boolean isIntact(ScheduledBackup entry, BooleanSupplier isCanceled) {
         if (isCanceled.getAsBoolean()) {
             return false;
         }
@@ -155,7 +158,7 @@ final class BackupDirectory {
      */
     void deleteOlder(Path intact, int keep) throws IOException {
         var kept = 1;
-        var surplus = new ArrayList<Entry>();
+        var surplus = new ArrayList<ScheduledBackup>();
         for (var entry : verified(Instant.MAX)) {
             if (entry.path().compareTo(intact) >= 0) {
                 continue;
@@ -173,7 +176,7 @@ final class BackupDirectory {
         delete(surplus);
     }
 
-    private static void delete(List<Entry> entries) throws IOException {
+    private static void delete(List<ScheduledBackup> entries) throws IOException {
         var failures = new ArrayList<String>();
         for (var entry : entries) {
             try {
@@ -193,38 +196,25 @@ final class BackupDirectory {
         }
     }
 
-    private List<Entry> verified(Instant startedMax) throws IOException {
+    private List<ScheduledBackup> verified(Instant startedMax) throws IOException {
         return entries().stream()
                 .filter(entry -> !entry.isPartial() && !entry.started().isAfter(startedMax))
                 .toList();
     }
 
     /** Returns the backups of this cluster, newest first. */
-    private List<Entry> entries() throws IOException {
+    private List<ScheduledBackup> entries() throws IOException {
         try (var paths = Files.list(root)) {
             return paths.sorted(Comparator.reverseOrder())
-                    .flatMap(path -> entry(path).stream())
+                    .flatMap(path -> ScheduledBackup.at(path).stream())
+                    .filter(entry -> entry.clusterSuffix().equals(clusterSuffix))
                     .toList();
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private Optional<Entry> entry(Path path) {
-        var name = names.matcher(root.relativize(path).toString());
-        if (!name.matches() || !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(
-                    new Entry(path, Instant.from(TIME.parse(name.group(1))), name.group(2), name.group(3) != null));
-        } catch (DateTimeException e) {
-            LOG.debug("Ignoring {}, whose name has no valid time", path, e);
-            return Optional.empty();
-        }
-    }
-
-    private static Optional<BackupMetadata> metadata(Entry entry) {
+    private static Optional<BackupMetadata> metadata(ScheduledBackup entry) {
         try {
             return Optional.of(BackupMetadata.read(entry.path()));
         } catch (IOException e) {

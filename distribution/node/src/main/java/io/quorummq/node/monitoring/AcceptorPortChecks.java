@@ -39,13 +39,17 @@ public final class AcceptorPortChecks {
      * wait for its call to time out.
      */
     static Optional<String> bindFailure(Acceptor acceptor) {
+        return bindFailure("acceptor '" + acceptor.name() + "'", acceptor.host(), acceptor.port());
+    }
+
+    /** Works like {@link #bindFailure(Acceptor)} for any user of a port. */
+    public static Optional<String> bindFailure(String user, String host, int port) {
         try (var probe = new Socket()) {
             probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(acceptor.host(), acceptor.port()));
+            probe.bind(new InetSocketAddress(host, port));
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.of("acceptor '" + acceptor.name() + "': cannot listen on " + acceptor.host() + ":"
-                    + acceptor.port() + ": " + e.getMessage());
+            return Optional.of(user + ": cannot listen on " + host + ":" + port + ": " + e.getMessage());
         }
     }
 

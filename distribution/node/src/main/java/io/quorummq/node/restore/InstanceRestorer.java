@@ -10,8 +10,8 @@ import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.FileTrees;
-import io.quorummq.node.backup.RestorePoints;
 import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.archive.BackupCatalog;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.InitialStateImport;
 import io.quorummq.replication.backup.Restore;
@@ -27,7 +27,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Populates a node that has never been started with the files of a backup or of another broker. */
@@ -54,20 +55,18 @@ public final class InstanceRestorer {
      *     or corrupt; no partial copy is left behind
      */
     public BackupMetadata restoreBackup(Path backup) {
-        return restore(backup, () -> Restore.into(this::filesOf, backup, lowestGeneration(backup)));
+        return restore(backup, () -> Restore.into(this::filesOf, backup, nextGeneration(backup)));
     }
 
     /** A substitute for a shard can be older than the shard's last recovery. It would be abandoned at the first start. */
-    private static Generation lowestGeneration(Path backup) throws IOException {
+    private static Generation nextGeneration(Path backup) throws IOException {
         var layout = Restore.textIn(backup, ClusterFiles.LAYOUT)
                 .map(LayoutFormat::parse)
                 .orElse(Layout.SINGLE_SHARD);
-        var indexes = BackupMetadata.read(backup).indexes();
-        return IntStream.range(1, Math.min(layout.shardCount(), indexes.size()))
-                .filter(shard -> layout.dataShard(shard).generation().isAfter(Generation.ofIndex(indexes.get(shard))))
-                .mapToObj(shard -> layout.dataShard(shard).generation().next())
-                .max(Comparator.naturalOrder())
-                .orElse(Generation.FIRST);
+        var recovered = layout.dataShards().stream().map(Layout.DataShard::generation);
+        return recovered
+                .reduce(BackupMetadata.read(backup).generation(), BinaryOperator.maxBy(Comparator.naturalOrder()))
+                .next();
     }
 
     /**
@@ -75,11 +74,13 @@ public final class InstanceRestorer {
      *
      * @param directory the directory of the scheduled backups and the log archive
      * @param time null for the latest time that the archive reaches
+     * @param warnings is told of the files that cannot be used, and of the data that is left out
      */
-    public BackupMetadata restoreTime(Path directory, @Nullable Instant time) {
+    public BackupMetadata restoreTime(Path directory, @Nullable Instant time, Consumer<String> warnings) {
         return restore(directory, () -> {
-            var points = new RestorePoints(directory);
+            var points = new BackupCatalog(directory).ofOnlyCluster();
             var planned = time == null ? points.latest() : points.at(time);
+            planned.warnings().forEach(warnings);
             try {
                 return planned.into(this::filesOf);
             } catch (IOException | RuntimeException e) {
@@ -111,7 +112,8 @@ public final class InstanceRestorer {
             for (var shard = 1; shard < metadata.shards().size(); shard++) {
                 ReplicaMarker.markRestored(home.data(), shard, generation);
             }
-            identity.markRestored(metadata.hash());
+            // Nodes that an earlier version has restored into another generation must not form a cluster with this one.
+            identity.markRestored(metadata.hash() + "-" + generation);
         } catch (ConfigurationException e) {
             deleteFiles();
             throw e;

@@ -4,13 +4,16 @@ package io.quorummq.node.standby;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.Call;
+import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.recovery.LogShipper;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.control.site.SiteCommand;
 import io.quorummq.core.Audit;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.replication.ReplicationSettings;
+import io.quorummq.replication.archive.HistoryDivergedException;
 import io.quorummq.replication.identity.NodeLabel;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -34,6 +37,10 @@ record PrimaryCommands(
         return List.of(
                 SiteCommand.LOG.handledBy(this::read),
                 SiteCommand.COPY.handledBy(this::copy),
+                SiteCommand.RESUME.handledBy(resumption -> {
+                    files.update(state -> state.resumed(resumption));
+                    return Empty.INSTANCE;
+                }),
                 SiteCommand.SEAL.handledBy(this::seal));
     }
 
@@ -50,9 +57,13 @@ record PrimaryCommands(
             throw new PeerRejectedException("the request names "
                     + request.indexes().size() + " shards; allowed: at most " + ReplicationSettings.SHARDS_MAX);
         }
-        return shipper.read("standby node " + NodeLabel.checked(request.node()), request.indexes())
-                .get()
-                .encode();
+        try {
+            return shipper.sourceFor("standby node " + NodeLabel.checked(request.node()))
+                    .read(request.indexes(), request.lastWrites())
+                    .encode();
+        } catch (HistoryDivergedException e) {
+            return e.encode();
+        }
     }
 
     /** Passes on nothing but the requests that read a shard, and only to the nodes of this cluster. */
@@ -81,7 +92,9 @@ record PrimaryCommands(
         if (id != null && files.state().seal() == null) {
             layout.current().requireNoRunningSplit();
         }
-        var call = Call.of(ShardSeal.STEP, new SiteCommand.Seal(id));
+        var call = Call.of(
+                ShardSeal.STEP,
+                new SiteCommand.Seal(id, level.allows(FeatureLevel.REDELIVERED_FLAG) ? request.loss() : null));
         if (!step(0, call).get()) {
             return false;
         }

@@ -2,15 +2,18 @@
 package io.quorummq.node.standby;
 
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
+import io.quorummq.control.site.SiteClient;
 import io.quorummq.control.site.SiteCommand;
 import io.quorummq.replication.archive.LogBatch;
 import io.quorummq.replication.archive.LogSource;
 import io.quorummq.replication.backup.RemoteShard;
+import io.quorummq.replication.backup.WriteGuard;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -52,9 +55,10 @@ final class PrimaryConnection implements LogSource {
     }
 
     @Override
-    public LogBatch read(List<Long> indexes) throws IOException, InterruptedException {
+    public LogBatch read(List<Long> indexes, List<Long> lastWrites) throws IOException, InterruptedException {
         var node = node();
-        var request = new SiteCommand.LogRequest(self.clusterId(), self.self(), ReplicatedFeatureLevel.OWN, indexes);
+        var request = new SiteCommand.LogRequest(
+                self.clusterId(), self.self(), ReplicatedFeatureLevel.OWN, indexes, lastWrites);
         pending = client.send(node, SiteCommand.LOG, request);
         try {
             var batch = LogBatch.of(ByteBuffer.wrap(pending.get()));
@@ -86,5 +90,13 @@ final class PrimaryConnection implements LogSource {
                         service,
                         Base64.getEncoder().encodeToString(request)));
         return new RemoteShard(Integer.toString(number), relay, () -> Optional.of(LEADER));
+    }
+
+    @Override
+    public void seed(int shard, Path staging, WriteGuard guard) throws IOException {
+        var former = files.state().former();
+        if (former.isPresent() && former.get().isSealed()) {
+            new RoleFiles(files.home()).seed(former.get(), shard, staging, guard);
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.quorummq.node.standby;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.layout.ReplicatedLayout;
@@ -20,7 +19,9 @@ import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.control.site.Promotion;
 import io.quorummq.control.site.Site;
+import io.quorummq.control.site.SiteCommand;
 import io.quorummq.control.site.SiteRole;
 import io.quorummq.control.site.SiteState;
 import io.quorummq.control.site.SiteStatus;
@@ -41,10 +42,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,10 +75,17 @@ public final class PrimarySite implements NodeService {
     private final PrimaryCommands commands;
     private final BooleanSupplier isReady;
     private final InstantSource wall;
+    private final List<String> services;
+
+    /** The files of each shard for which this node has last started an engine. */
+    private final Map<Integer, LeaderFiles> engines = new ConcurrentHashMap<>();
+
     private volatile StandbyLagTracker tracker;
+    private volatile long sealedMillis;
     private volatile Optional<String> portProblem = Optional.empty();
     private @Nullable SitePort port;
     private @Nullable FileId readPairing;
+    private @Nullable RemovedStandby removed;
     private boolean isClosed;
 
     /** Holds a {@link SitePairing} as JSON, or in a dry run null to ask whether the cluster can be paired. */
@@ -88,7 +97,8 @@ public final class PrimarySite implements NodeService {
             ReplicatedLayout layout,
             ReplicatedFeatureLevel level,
             LogShipper shipper,
-            PeerClient peers) {}
+            PeerClient peers,
+            List<String> services) {}
 
     /**
      * Creates the service, or throws {@link ConfigurationException} if the instance is not a primary.
@@ -106,6 +116,7 @@ public final class PrimarySite implements NodeService {
         this.isReady = isReady;
         this.wall = wall;
         cluster = files.cluster();
+        services = node.services();
         metadata = node.shards().metadata();
         replicated = new ClusterFiles(this::store);
         commands = new PrimaryCommands(files, node.shards(), node.layout(), node.level(), node.shipper(), node.peers());
@@ -121,7 +132,27 @@ public final class PrimarySite implements NodeService {
         return List.of(
                 CommandHandler.of(PAIR, (request, context) -> pair(request, context.files())),
                 CommandHandler.of(UNPAIR, (request, context) -> unpair(context.files())),
-                CommandHandler.of(ShardSeal.STEP, (request, context) -> ShardSeal.step(context.shard(), request.id())));
+                CommandHandler.of(ShardSeal.STEP, (request, context) -> seal(context.shard(), request)));
+    }
+
+    /** A seal and the end of the pairing exclude each other, because a cluster without a standby port cannot be unsealed. */
+    private synchronized CompletableFuture<Boolean> seal(Shard shard, SiteCommand.Seal request) throws IOException {
+        var leader = shard.serving();
+        var isUnpaired = shard.number() == 0
+                && leader.isPresent()
+                && !isPaired(leader.get().files());
+        return isUnpaired ? CompletableFuture.completedFuture(false) : ShardSeal.step(shard, request);
+    }
+
+    /** Returns whether the new leader of a shard must start no engine, because the other site takes over or has. */
+    public boolean isHandedOver(int shard, LeaderFiles leader) throws IOException {
+        var switchover =
+                files.find().map(SiteState::promotion).map(Promotion::seal).orElse(null);
+        if (ShardSeal.holds(leader, cluster.clusterId(), switchover)) {
+            return true;
+        }
+        engines.put(shard, leader);
+        return isDemoted();
     }
 
     private synchronized CompletableFuture<Empty> pair(PairRequest request, LeaderFiles leader)
@@ -145,7 +176,11 @@ public final class PrimarySite implements NodeService {
     }
 
     /** An empty file tells the other nodes that the pairing is gone, which a missing one on a lagging node would not. */
-    private CompletableFuture<Boolean> unpair(LeaderFiles leader) throws IOException {
+    private synchronized CompletableFuture<Boolean> unpair(LeaderFiles leader)
+            throws PeerRejectedException, IOException {
+        if (leader.find(ShardSeal.FILE).isPresent()) {
+            throw new PeerRejectedException("a switchover is running: finish or cancel it first");
+        }
         return isPaired(leader)
                 ? leader.replace(SitePairing.FILE, UTF_8.encode("\n")).thenApply(written -> true)
                 : CompletableFuture.completedFuture(false);
@@ -179,6 +214,7 @@ public final class PrimarySite implements NodeService {
         if (isClosed || isDemoted()) {
             return;
         }
+        var isCurrent = isReady.getAsBoolean();
         try {
             followPairing();
         } catch (IOException e) {
@@ -188,6 +224,31 @@ public final class PrimarySite implements NodeService {
             recordSeal();
             openPort();
             tracker.measure(commands.shipper());
+        }
+        // A replica that is catching up may show a pairing that has ended long ago.
+        if (isCurrent && commands.level().allows(FeatureLevel.VERIFIED_COPIES)) {
+            tellRemovedStandby();
+        }
+    }
+
+    private void tellRemovedStandby() {
+        if (removed == null && files.removed().role().isPresent()) {
+            removed = new RemovedStandby(files.removed());
+        }
+        try {
+            if (removed != null && removed.tell(wall.instant())) {
+                closeRemoved();
+            }
+        } catch (IOException e) {
+            closeRemoved();
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void closeRemoved() {
+        if (removed != null) {
+            removed.close();
+            removed = null;
         }
     }
 
@@ -199,14 +260,16 @@ public final class PrimarySite implements NodeService {
         }
         var pairing = parse(text.get());
         if (!pairing.map(SitePairing::id).equals(files.find().map(SiteState::pairing))) {
+            closeRemoved();
             closePort();
+            if (files.find().isPresent()) {
+                files.leave(wall.instant());
+            }
             if (pairing.isPresent()) {
                 files.join(
                         pairing.get(),
                         SiteRole.PRIMARY,
                         Generation.ofIndex(store().applied().index()).number());
-            } else {
-                files.leave();
             }
             tracker = new StandbyLagTracker(wall);
         }
@@ -219,6 +282,7 @@ public final class PrimarySite implements NodeService {
             var seal = ShardSeal.in(this::store, cluster.clusterId())
                     .map(ShardSeal::id)
                     .orElse(null);
+            sealedMillis = seal == null ? 0 : store().clockMillis();
             files.update(state -> state.role() == SiteRole.PRIMARY ? state.withSeal(seal) : state);
         }
     }
@@ -226,6 +290,7 @@ public final class PrimarySite implements NodeService {
     private void openPort() {
         if (port == null && files.find().isPresent()) {
             try {
+                files.announce(address);
                 port = new SitePort(files, address, this::status, this::heard, commands.services());
                 portProblem = Optional.empty();
             } catch (IOException e) {
@@ -240,7 +305,14 @@ public final class PrimarySite implements NodeService {
     private SiteStatus status() {
         var state = files.state();
         var nodes = metadata.members().stream().collect(Collectors.toMap(Member::label, Member::peerAddress));
-        var site = nodes.containsKey(cluster.self()) ? new Site(cluster.clusterId(), nodes) : Site.of(cluster);
+        if (nodes.size() == 1) {
+            nodes.replace(cluster.self(), address);
+        }
+        var site = nodes.containsKey(cluster.self()) ? new Site(cluster.clusterId(), nodes) : Site.of(cluster, address);
+        var recovered = commands.layout().current().dataShards().stream()
+                .mapToInt(shard -> shard.generation().number())
+                .max()
+                .orElse(0);
         return new SiteStatus(
                 site,
                 cluster.self(),
@@ -249,19 +321,27 @@ public final class PrimarySite implements NodeService {
                 state.promotion(),
                 state.seal(),
                 state.seal() == null && isReady.getAsBoolean(),
-                SiteStatus.Progress.NONE);
+                SiteStatus.Progress.NONE,
+                Optional.of(new SiteStatus.Details(
+                        false,
+                        state.sealedFiles(recovered, sealedMillis).filter(known -> known.untilMillis() > 0),
+                        services)));
     }
 
     private void heard(SiteStatus node) {
         if (node.generation() > files.state().generation() && !isDemoted()) {
             recordSeal();
-            files.update(state -> state.afterHearing(node));
+            if (files.update(state -> state.afterHearing(node)).role() == SiteRole.PRIMARY) {
+                return;
+            }
+            engines.values().forEach(leader -> leader.fence("the other site has taken over"));
             LOG.warn(
                     "Node {} of cluster {} knows of a newer primary, so this node stops serving and becomes a standby",
                     node.node(),
                     node.site().cluster());
-        } else if (!node.site().cluster().equals(cluster.clusterId())
-                && !node.role().isPromoted()) {
+        } else if (node.site().cluster().equals(cluster.clusterId())) {
+            tracker.heardSibling(node);
+        } else if (!node.role().isPromoted()) {
             tracker.heard(node);
         }
     }
@@ -286,33 +366,14 @@ public final class PrimarySite implements NodeService {
                         "the cluster is sealed for a switchover and serves no clients: repeat 'quorummq standby switchover' on the standby, or add --cancel");
             }
             warnings.addAll(tracker.warnings(state.other()));
+            warnings.addAll(tracker.differences(status()));
         });
         return warnings;
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        gauge(
-                registry,
-                "quorummq.standby.lag.seconds",
-                "Age of the oldest confirmed write that the standby site may lack",
-                StandbyLag::seconds);
-        gauge(
-                registry,
-                "quorummq.standby.lag.bytes",
-                "Size of the committed log entries that the standby site lacks",
-                StandbyLag::bytes);
-        gauge(
-                registry,
-                "quorummq.standby.missing.nodes",
-                "Standby nodes that do not follow or have no complete copy",
-                lag -> lag.nodes() - lag.following());
-    }
-
-    private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<StandbyLag> value) {
-        Gauge.builder(name, () -> lag().map(value::applyAsDouble).orElse(Double.NaN))
-                .description(description + "; NaN without a standby")
-                .register(registry);
+        StandbyMeters.bindPrimary(registry, this::lag);
     }
 
     private void closePort() {
@@ -325,6 +386,7 @@ public final class PrimarySite implements NodeService {
     @Override
     public synchronized void close() {
         isClosed = true;
+        closeRemoved();
         closePort();
     }
 }

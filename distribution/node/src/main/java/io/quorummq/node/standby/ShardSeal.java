@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.Target;
-import io.quorummq.control.recovery.RestorePause;
 import io.quorummq.control.recovery.ShardHistory;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param id names the switchover
  * @param owner the cluster and the generation that are sealed, which a promoted or restored copy of the file is not
  */
-public record ShardSeal(String id, String owner, boolean isFinal) {
+record ShardSeal(String id, String owner, boolean isFinal) {
     static final FileName FILE = new FileName("cluster/sealed");
 
     /** Takes the next step on a shard's leader, and responds whether the shard is sealed or unsealed as requested. */
@@ -64,25 +63,22 @@ public record ShardSeal(String id, String owner, boolean isFinal) {
         return cluster + "/" + Generation.ofIndex(index);
     }
 
-    /** Tells a switchover from a restore of the sealed files, which either keeps the generation or starts paused. */
-    private boolean isPromoted(LeaderFiles files) {
-        return isFinal
-                && !owner.endsWith("/" + Generation.ofIndex(files.appliedIndex()))
-                && !RestorePause.appliesTo(files);
-    }
-
     private CompletableFuture<Void> write(LeaderFiles files) throws IOException {
         return files.replace(FILE, UTF_8.encode(id + " " + owner + (isFinal ? " final\n" : " requested\n")));
     }
 
-    /** Returns whether a new leader must start no engine, after making the seal final. */
-    public static boolean holds(LeaderFiles files, UUID cluster) throws IOException {
+    /**
+     * Returns whether a new leader must start no engine, after making the seal final.
+     *
+     * @param switchover the one that has promoted this node, if any
+     */
+    static boolean holds(LeaderFiles files, UUID cluster, @Nullable String switchover) throws IOException {
         var seal = in(files);
         if (seal.isEmpty()) {
             return false;
         }
         if (!seal.get().owner.equals(ownerOf(cluster, files.appliedIndex()))) {
-            if (seal.get().isPromoted(files)) {
+            if (seal.get().id.equals(switchover)) {
                 ShardHistory.continueWithoutLoss(files);
             }
             files.find(FILE).orElseThrow().delete();
@@ -96,18 +92,16 @@ public record ShardSeal(String id, String owner, boolean isFinal) {
         return true;
     }
 
-    /**
-     * Executes {@link #STEP}.
-     *
-     * @param id the switchover for which to seal the shard, or null to unseal it
-     */
-    static CompletableFuture<Boolean> step(Shard shard, @Nullable String id) throws IOException {
+    /** Executes {@link #STEP}. */
+    static CompletableFuture<Boolean> step(Shard shard, SiteCommand.Seal request) throws IOException {
+        var id = request.id();
         var sealed = shard.leaderBroker().sealed();
         var leader = sealed.or(() -> shard.serving().map(LeaderContext::files));
         if (leader.isEmpty()) {
             return CompletableFuture.completedFuture(false);
         }
         var files = leader.get();
+        var needsNewEngine = request.loss() != null && ShardHistory.recordLoss(files, shard.cluster(), request.loss());
         if (id == null) {
             var file = files.find(FILE);
             if (file.isPresent()) {
@@ -117,7 +111,7 @@ public record ShardSeal(String id, String owner, boolean isFinal) {
             var unused = new ShardSeal(id, ownerOf(shard.cluster(), files.appliedIndex()), false).write(files);
         }
         var isDone = id == null
-                ? sealed.isEmpty()
+                ? sealed.isEmpty() && !needsNewEngine
                 : in(files).filter(ShardSeal::isFinal).isPresent();
         return files.confirmLeadership()
                 .thenCompose(committed -> isDone

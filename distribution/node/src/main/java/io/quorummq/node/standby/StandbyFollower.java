@@ -1,17 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.standby;
 
+import io.quorummq.control.metadata.ClusterFiles;
+import io.quorummq.control.site.SiteClient;
 import io.quorummq.control.site.SiteRole;
 import io.quorummq.control.site.SiteStatus;
+import io.quorummq.control.site.StandbyCopy;
+import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.node.backup.FreeSpaceGuard;
+import io.quorummq.replication.archive.HistoryDivergedException;
 import io.quorummq.replication.archive.LogBatch;
 import io.quorummq.replication.archive.LogFollower;
 import io.quorummq.replication.archive.StandbyReplica;
+import io.quorummq.replication.archive.StandbyScrub;
+import io.quorummq.replication.store.Store;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -21,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a standby node's replica up to date on a thread of its own, unless it is frozen for a promotion. */
-final class StandbyFollower implements AutoCloseable {
+public final class StandbyFollower implements StandbyCopy, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyFollower.class);
     private static final Duration PERIOD = Duration.ofMillis(200);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
@@ -33,6 +43,8 @@ final class StandbyFollower implements AutoCloseable {
     private static final Duration UNSERVED_MAX = Duration.ofSeconds(2);
 
     private static final long MIN_FREE_BYTES = 256L << 20;
+    private static final long VERIFY_SLICE_BYTES = 32 << 20;
+    private static final Duration SCRUB_PAUSE = Duration.ofMinutes(1);
 
     private final SiteFiles files;
     private final PrimaryConnection primary;
@@ -46,32 +58,24 @@ final class StandbyFollower implements AutoCloseable {
     private long servedAt = System.nanoTime();
     private boolean hasLoggedProblem;
 
-    /**
-     * What the stores hold.
-     *
-     * @param seal the switchover for which all shards have a final seal, if there is one
-     */
-    record Applied(
-            SiteStatus.Progress progress,
-            boolean isConsistent,
-            @Nullable String seal) {}
+    private volatile @Nullable Store metadata;
+    private volatile Optional<String> damage;
+    private StandbyScrub scrub = new StandbyScrub();
+    private long scrubFrom = System.nanoTime();
 
-    /** Works on the replica while nothing else does. */
-    interface Action<T> {
-        T perform(StandbyReplica replica) throws IOException, InterruptedException;
-    }
-
-    StandbyFollower(SiteFiles files, PrimaryConnection primary) {
+    public StandbyFollower(SiteFiles files, SiteClient client) {
         this.files = files;
-        this.primary = primary;
+        damage = damageFile().read();
+        primary = new PrimaryConnection(files, files.cluster(), client);
     }
 
-    void start() {
+    /** Starts following, and scrubbing at the given rate unless that is 0. */
+    public void start(long scrubBytesPerSecond) {
         thread.execute(() -> {
             try {
                 while (!thread.isShutdown()) {
                     var begun = System.nanoTime();
-                    var pause = step().minus(poller.since(begun));
+                    var pause = step(scrubBytesPerSecond).minus(poller.since(begun));
                     poller.sleep(pause.isNegative() ? Duration.ZERO : pause);
                 }
             } catch (InterruptedException stopping) {
@@ -81,13 +85,14 @@ final class StandbyFollower implements AutoCloseable {
     }
 
     /** Returns the time from the beginning of this step to that of the next. */
-    private Duration step() throws InterruptedException {
+    private Duration step(long scrubBytesPerSecond) throws InterruptedException {
         lock.lockInterruptibly();
         try {
             var open = open();
             if (files.state().role() != SiteRole.STANDBY || System.nanoTime() - frozenUntil < 0) {
                 return PERIOD;
             }
+            scrub(open, scrubBytesPerSecond * PERIOD.toMillis() / 1000);
             if (follower == null) {
                 follower = new LogFollower(open.log(), primary, poller);
             }
@@ -102,16 +107,99 @@ final class StandbyFollower implements AutoCloseable {
                 report("cannot read from the primary: " + e.getMessage());
             }
             return PERIOD;
+        } catch (HistoryDivergedException e) {
+            report(
+                    e.getMessage()
+                            + ". This node keeps its copy, which has writes that the primary lacks: see docs/operations/standby.md");
+            return RETRY_PAUSE;
         } catch (IOException | RuntimeException e) {
             LOG.debug("Failed to update the standby's files", e);
             closeReplica();
             report((e instanceof IOException io ? FileFailure.text(io) : String.valueOf(e.getMessage()))
-                    + ". If the files are damaged, stop the node and delete " + files.replica()
-                    + " to copy everything again");
+                    + ". If the files are damaged, " + repairAdvice());
             return RETRY_PAUSE;
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Keeps a restart from making a damaged node look healthy. */
+    private DurableFile damageFile() {
+        return new DurableFile(files.replica().resolve("damaged"));
+    }
+
+    private String repairAdvice() {
+        return "stop the node and move " + files.replica() + " away to copy everything again";
+    }
+
+    private void scrub(StandbyReplica open, long bytes) {
+        if (bytes > 0 && System.nanoTime() - scrubFrom >= 0 && open.applied().isConsistent()) {
+            var isOver = advance(scrub, open, bytes);
+            scrubFrom = Math.max(scrubFrom, System.nanoTime() - PERIOD.toNanos())
+                    + (isOver ? SCRUB_PAUSE : PERIOD).toNanos();
+            scrub = isOver ? new StandbyScrub() : scrub;
+        }
+    }
+
+    /** Returns whether the round is over. */
+    private boolean advance(StandbyScrub round, StandbyReplica open, long bytes) {
+        try {
+            if (!round.advance(open, bytes)) {
+                return false;
+            }
+            damage = Optional.empty();
+            damageFile().delete();
+        } catch (IOException e) {
+            var text = e.getMessage() + ": " + repairAdvice();
+            if (damage.isEmpty()) {
+                LOG.error("This node cannot take over, because {}", text);
+            }
+            damage = Optional.of(text);
+            damageFile().write(text);
+        }
+        return true;
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return damage;
+    }
+
+    @Override
+    public void verify() throws IOException, InterruptedException {
+        var round = new StandbyScrub();
+        for (var isOver = false; !isOver; ) {
+            lock.lockInterruptibly();
+            try {
+                var open = openComplete();
+                open.log().requireSameHistory();
+                isOver = advance(round, open, VERIFY_SLICE_BYTES);
+                if (isOver && damage.isPresent()) {
+                    scrub = new StandbyScrub(); // The running round may have passed the damage before it occurred.
+                    throw new IOException(damage.get());
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** Returns the metadata in the copy of shard 0, which is empty while there is none. */
+    public ClusterFiles metadata() {
+        return new ClusterFiles(() -> Optional.ofNullable(metadata)
+                .orElseThrow(() -> new IllegalStateException("there is no copy of shard 0")));
+    }
+
+    private StandbyReplica openComplete() throws IOException {
+        if (thread.isShutdown()) {
+            throw new IOException("it is stopping");
+        }
+        var open = open();
+        if (!open.applied().isConsistent()) {
+            resume();
+            throw new IOException("it has no complete copy yet");
+        }
+        return open;
     }
 
     private StandbyReplica open() throws IOException {
@@ -122,7 +210,8 @@ final class StandbyFollower implements AutoCloseable {
                     thread::isShutdown,
                     "free some space");
             applied = new Applied(applied.progress(), false, null);
-            replica = new StandbyReplica(files.replica(), files.state().other().cluster(), guard, System::nanoTime);
+            replica = new StandbyReplica(
+                    files.replica(), files.home().data(), files.state().other().cluster(), guard, System::nanoTime);
             applied = new Applied(SiteStatus.Progress.NONE, false, null);
             publish(replica, 0, 0);
         }
@@ -130,6 +219,7 @@ final class StandbyFollower implements AutoCloseable {
     }
 
     private void publish(StandbyReplica open, long untilMillis, long bytesBehind) {
+        metadata = open.stores().stream().findFirst().orElse(null);
         var position = open.applied();
         var cluster = files.state().other().cluster();
         var seals = open.stores().stream()
@@ -159,29 +249,22 @@ final class StandbyFollower implements AutoCloseable {
         applied = new Applied(applied.progress().withProblem(problem), applied.isConsistent(), applied.seal());
     }
 
-    /** Does not block. */
-    Applied applied() {
+    @Override
+    public Applied applied() {
         return applied;
     }
 
-    /** Stops following for a while, and performs an action on the consistent state that the stores have. */
-    <T> T frozen(Action<T> action) throws IOException, InterruptedException {
+    @Override
+    public <T> T frozen(Action<T> action) throws IOException, InterruptedException {
         frozenUntil = System.nanoTime() + FREEZE_MAX.toNanos();
         do {
             primary.abortRead();
         } while (!lock.tryLock(PERIOD.toMillis(), TimeUnit.MILLISECONDS));
         try {
-            if (thread.isShutdown()) {
-                throw new IOException("it is stopping");
-            }
-            var open = open();
-            if (!open.applied().isConsistent()) {
-                resume();
-                throw new IOException("it has no complete copy yet");
-            }
+            var open = openComplete();
             closeFollower();
             open.dropUnapplied();
-            var result = action.perform(open);
+            var result = action.perform(new FrozenReplica(open));
             frozenUntil = System.nanoTime() + FREEZE_MAX.toNanos();
             return result;
         } finally {
@@ -189,19 +272,8 @@ final class StandbyFollower implements AutoCloseable {
         }
     }
 
-    /** Applies the entries that another standby node has sent. Must be called by a {@linkplain #frozen frozen} action. */
-    void apply(StandbyReplica open, LogBatch batch) throws IOException {
-        try {
-            open.log().append(batch);
-            open.apply(batch);
-            publish(open, 0, 0);
-        } catch (IOException | RuntimeException e) {
-            closeReplica();
-            throw e;
-        }
-    }
-
-    void resume() {
+    @Override
+    public void resume() {
         frozenUntil = System.nanoTime();
     }
 
@@ -213,6 +285,7 @@ final class StandbyFollower implements AutoCloseable {
     }
 
     private void closeReplica() {
+        metadata = null;
         closeFollower();
         try {
             if (replica != null) {
@@ -232,6 +305,42 @@ final class StandbyFollower implements AutoCloseable {
             closeReplica();
         } finally {
             lock.unlock();
+        }
+    }
+
+    private final class FrozenReplica implements StandbyCopy.Frozen {
+        private final StandbyReplica open;
+
+        FrozenReplica(StandbyReplica open) {
+            this.open = open;
+        }
+
+        @Override
+        public String hash() {
+            return open.hash();
+        }
+
+        @Override
+        public byte[] entriesAfter(List<Long> indexes) throws IOException {
+            return open.entriesAfter(indexes).encode();
+        }
+
+        @Override
+        public void append(byte[] entries) throws IOException {
+            try {
+                var batch = LogBatch.of(ByteBuffer.wrap(entries));
+                open.log().append(batch);
+                open.apply(batch);
+                publish(open, 0, 0);
+            } catch (IOException | RuntimeException e) {
+                closeReplica();
+                throw e;
+            }
+        }
+
+        @Override
+        public void checkpoint() throws IOException {
+            open.checkpoint();
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Knows how far the standby nodes are behind, from the statuses that a primary node has received. */
 final class StandbyLagTracker {
@@ -26,6 +27,7 @@ final class StandbyLagTracker {
     private final InstantSource wall;
     private final long startMillis;
     private final Map<String, Report> reports = new ConcurrentHashMap<>();
+    private final Map<String, SiteStatus> primaries = new ConcurrentHashMap<>();
     private volatile long measuredBytes;
 
     private record Report(SiteStatus status, long receivedMillis) {}
@@ -37,6 +39,10 @@ final class StandbyLagTracker {
 
     void heard(SiteStatus standby) {
         reports.put(standby.node(), new Report(standby, wall.millis()));
+    }
+
+    void heardSibling(SiteStatus primary) {
+        primaries.put(primary.node(), primary);
     }
 
     private boolean isFresh(Report report) {
@@ -106,5 +112,19 @@ final class StandbyLagTracker {
                             : "no standby node is known to have a complete copy");
         }
         return warnings;
+    }
+
+    /** Names the services that only one of the sites has, and that a change of the roles therefore ends or has ended. */
+    List<String> differences(SiteStatus own) {
+        heardSibling(own);
+        primaries.keySet().retainAll(own.site().nodes().keySet());
+        var standby = reports.values().stream().map(Report::status).toList();
+        return Stream.concat(
+                        SiteStatus.servicesOnlyOn(primaries.values(), standby).stream()
+                                .map(service -> "this site has " + service + ", but the standby is configured without"),
+                        SiteStatus.servicesOnlyOn(standby, primaries.values()).stream()
+                                .map(service ->
+                                        "the standby is configured with " + service + ", but this site runs without"))
+                .toList();
     }
 }

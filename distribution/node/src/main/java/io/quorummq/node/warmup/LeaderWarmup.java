@@ -135,7 +135,7 @@ public final class LeaderWarmup {
         try (var files = new WarmupLeadership(scratch.resolve("engine"), clock, System::nanoTime);
                 var bindings = new WarmupLeadership(scratch.resolve("bindings"), clock, System::nanoTime)) {
             for (; times < timesMax && wanted.getAsBoolean(); times++) {
-                Storage storage = new ReplicatedStorage(filesOf(files), new UUID(0, 0), scratch);
+                Storage storage = new ReplicatedStorage(filesOf(files), new UUID(0, 0), scratch, 0);
                 if (times == BINDINGS_ROUND) {
                     storage = new BindingsWarmup(storage, filesOf(bindings), wanted);
                 }

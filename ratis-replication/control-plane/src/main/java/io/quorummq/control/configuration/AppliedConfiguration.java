@@ -93,6 +93,11 @@ public final class AppliedConfiguration {
         }
     }
 
+    /** Throws {@link ConfigurationException} if this node cannot use the current revision. */
+    public void requireUsable() {
+        current().ifPresent(this::forReload);
+    }
+
     /** Returns whether there are security settings. Without them, every credential has all permissions. */
     public boolean hasPermissions() {
         return own.hasSecurityPlugin() || effective().hasPermissions();

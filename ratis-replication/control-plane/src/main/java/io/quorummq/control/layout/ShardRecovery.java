@@ -1,14 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.layout;
 
-import io.quorummq.replication.backup.BackedUpShard;
-import io.quorummq.replication.backup.ShardOrigin;
-import io.quorummq.replication.backup.StoppedReplica;
-import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.store.Generation;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
@@ -46,16 +40,5 @@ public record ShardRecovery(Generation generation, Member founder, UUID node, St
 
     String text() {
         return generation + " " + MemberListFormat.text(List.of(founder)) + " " + node + " " + origin;
-    }
-
-    /** Returns the files that the new replica begins with, given the directory of the node's abandoned replica. */
-    public ShardOrigin originIn(Path abandoned, UUID cluster, int shard) throws IOException {
-        return switch (origin) {
-            case EMPTY -> ShardOrigin.EMPTY;
-            case REPLICA ->
-                StoppedReplica.in(abandoned, ShardId.of(cluster, Integer.toString(shard)))
-                        .orElseThrow(() -> new IOException(abandoned + " has no replica"));
-            default -> BackedUpShard.of(Path.of(origin), cluster, shard);
-        };
     }
 }

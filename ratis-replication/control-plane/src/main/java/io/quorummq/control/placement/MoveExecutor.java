@@ -8,6 +8,7 @@ import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.Target;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
@@ -18,9 +19,11 @@ import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
+import io.quorummq.replication.store.Generation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +60,8 @@ public final class MoveExecutor implements NodeService {
 
     record ShardRequest(int shard) {}
 
-    record ReplicaRequest(UUID replica) {}
+    /** Holds the last recovery of the shard that the replica knows of, or null if it knows none. */
+    record ReplicaRequest(UUID replica, @Nullable Integer generation) {}
 
     public MoveExecutor(String self, Shards shards, ReplicatedLayout layout, PeerClient peers) {
         this.self = self;
@@ -71,7 +75,10 @@ public final class MoveExecutor implements NodeService {
         return List.of(
                 CommandHandler.of(COMMITTED_MOVE, (request, context) -> readMove(request.shard(), context.files())),
                 CommandHandler.of(
-                        HAS_LEFT, (request, context) -> hasLeft(context.shard(), context.leader(), request.replica())));
+                        HAS_LEFT,
+                        (request, context) -> isOfSameHistory(context, request)
+                                ? hasLeft(context.shard(), context.leader(), request.replica())
+                                : CompletableFuture.completedFuture(false)));
     }
 
     /** The confirmation also commits the layout that was read. */
@@ -164,8 +171,17 @@ public final class MoveExecutor implements NodeService {
     }
 
     /** Asks a shard's leader whether a replica is no longer a member and can never become one. */
-    public static CompletableFuture<Boolean> askWhetherLeft(PeerClient peers, Member leader, UUID replica) {
-        return Call.of(HAS_LEFT, new ReplicaRequest(replica)).sendTo(peers, leader.peerAddress());
+    public static CompletableFuture<Boolean> askWhetherLeft(
+            PeerClient peers, Member leader, UUID replica, Generation generation) {
+        var request = new ReplicaRequest(replica, generation.equals(Generation.FIRST) ? null : generation.number());
+        return Call.of(HAS_LEFT, request).sendTo(peers, leader.peerAddress());
+    }
+
+    /** A replica that a recovery has abandoned is no member either, but may hold what no member has. */
+    private boolean isOfSameHistory(CommandContext context, ReplicaRequest request) throws PeerRejectedException {
+        var recovery = layout.current().dataShard(context.shard().number()).generation();
+        return recovery.number() == Objects.requireNonNullElse(request.generation(), 0)
+                && !recovery.isAfter(Generation.ofIndex(context.files().appliedIndex()));
     }
 
     /**

@@ -7,10 +7,12 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.archive.ArchivePosition;
+import io.quorummq.replication.archive.HistoryDivergedException;
 import io.quorummq.replication.archive.LogBatch;
 import io.quorummq.replication.archive.LogSource;
 import io.quorummq.replication.backup.RemoteShard;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -36,6 +39,7 @@ public final class LogShipper implements NodeService {
 
     private final Shards shards;
     private final ReplicatedLayout layout;
+    private final FeatureLevel level;
     private final PeerClient peers;
     private final Scheduler scheduler;
     private final long retainedBytes;
@@ -47,9 +51,15 @@ public final class LogShipper implements NodeService {
      * @param retainedBytes the size up to which a replica of this node retains its log for a reader
      */
     public LogShipper(
-            Shards shards, ReplicatedLayout layout, PeerClient peers, Scheduler scheduler, long retainedBytes) {
+            Shards shards,
+            ReplicatedLayout layout,
+            FeatureLevel level,
+            PeerClient peers,
+            Scheduler scheduler,
+            long retainedBytes) {
         this.shards = shards;
         this.layout = layout;
+        this.level = level;
         this.peers = peers;
         this.scheduler = scheduler;
         this.retainedBytes = retainedBytes;
@@ -73,28 +83,29 @@ public final class LogShipper implements NodeService {
         }));
     }
 
-    /**
-     * Returns the entries after the given index of each shard. The future does not fail, because a shard that is
-     * unavailable only makes the batch incomplete.
-     *
-     * @param reader names the archive or the standby node, for which the later entries are retained
-     */
-    public CompletableFuture<LogBatch> read(String reader, List<Long> indexes) {
-        return read(reader, indexes, BATCH_BYTES / Math.max(1, indexes.size()));
-    }
-
     /** Returns the size of the committed entries after the given indexes. */
     public CompletableFuture<Long> bytesAfter(List<Long> indexes) {
-        return read("", indexes, 0).thenApply(LogBatch::bytesBehind);
+        return read("", indexes, List.of(), 0).thenApply(LogBatch::bytesBehind);
     }
 
-    private CompletableFuture<LogBatch> read(String reader, List<Long> indexes, int bytesMax) {
+    /** A shard that is unavailable only makes the batch incomplete. */
+    private CompletableFuture<LogBatch> read(String reader, List<Long> indexes, List<Long> lastWrites, int bytesMax) {
+        var verifies = lastWrites.size() == indexes.size() && level.allows(FeatureLevel.VERIFIED_COPIES);
         var parts = IntStream.range(0, indexes.size())
                 .mapToObj(shard -> indexes.get(shard) == ArchivePosition.ABSENT
                         ? CompletableFuture.completedFuture(new ShardTail(LogBatch.missing(shard), 0))
-                        : read(shard, reader, indexes.get(shard), bytesMax))
+                        : read(
+                                shard,
+                                new TailRequest(
+                                        reader,
+                                        indexes.get(shard),
+                                        bytesMax,
+                                        verifies ? OptionalLong.of(lastWrites.get(shard)) : OptionalLong.empty())))
                 .toList();
         return Futures.allOf(parts).thenApply(tails -> {
+            if (tails.contains(ShardTail.OVERTAKEN)) {
+                return LogBatch.UNAVAILABLE;
+            }
             var batches = new ArrayList<>(tails.stream().map(ShardTail::batch).toList());
             var count = tails.stream().mapToInt(ShardTail::shardCount).reduce(1, Math::max);
             IntStream.range(indexes.size(), count).forEach(shard -> batches.add(LogBatch.missing(shard)));
@@ -102,20 +113,17 @@ public final class LogShipper implements NodeService {
         });
     }
 
-    private CompletableFuture<ShardTail> read(int number, String reader, long afterIndex, int bytesMax) {
+    private CompletableFuture<ShardTail> read(int number, TailRequest request) {
         var service = local.get(number);
         var leader = shards.find(number).flatMap(Shard::otherLeader);
         CompletableFuture<ShardTail> tail;
         if (leader.isPresent()) {
-            var request = ShardTailService.request(reader, afterIndex, bytesMax);
-            tail = peers.call(leader.get().peerAddress(), ShardTailService.NAME, request, CALL_MAX)
+            tail = peers.call(leader.get().peerAddress(), ShardTailService.NAME, request.encode(), CALL_MAX)
                     .thenApply(ShardTail::decode);
         } else {
-            tail = service == null
-                    ? CompletableFuture.completedFuture(ShardTail.UNAVAILABLE)
-                    : service.read(reader, afterIndex, bytesMax);
+            tail = service == null ? CompletableFuture.completedFuture(ShardTail.UNAVAILABLE) : service.read(request);
         }
-        return tail.exceptionally(unavailable -> ShardTail.UNAVAILABLE);
+        return tail.exceptionally(ShardTail::orUnavailable);
     }
 
     /** Returns the endpoint of a shard's leader, if it is known. */
@@ -123,14 +131,19 @@ public final class LogShipper implements NodeService {
         return shards.find(shard).flatMap(Shard::leaderAddress);
     }
 
-    /** Returns the cluster as the source of an archive on this node. */
+    /** Returns the cluster as the source of the named archive or standby node, for which later entries are retained. */
     public LogSource sourceFor(String reader) {
         return new LogSource() {
             @Override
-            public LogBatch read(List<Long> indexes) throws IOException, InterruptedException {
+            public LogBatch read(List<Long> indexes, List<Long> lastWrites) throws IOException, InterruptedException {
                 try {
-                    return LogShipper.this.read(reader, indexes).get();
+                    return LogShipper.this
+                            .read(reader, indexes, lastWrites, BATCH_BYTES / Math.max(1, indexes.size()))
+                            .get();
                 } catch (ExecutionException e) {
+                    if (e.getCause() instanceof HistoryDivergedException diverged) {
+                        throw diverged;
+                    }
                     throw new IOException("failed to read the Raft logs: " + FutureFailure.text(e), e);
                 }
             }

@@ -5,14 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
+import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.message.ShardIds;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.Generation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -26,22 +29,58 @@ import org.slf4j.LoggerFactory;
 public record ShardHistory(Shards shards, FeatureLevel level) implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(ShardHistory.class);
     private static final FileName FILE = new FileName("cluster/history");
+    private static final FileName FIRST_ID = new FileName("cluster/first-id");
     private static final long NO_LOSS = 0;
 
     /** Records the current history, and returns the ID of the last loss, or 0 if none is known. */
     public static long lastLoss(LeaderFiles files, UUID cluster, FeatureLevel level) throws IOException {
-        var name = cluster + "/" + Generation.ofIndex(files.appliedIndex());
-        var current = UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getMostSignificantBits();
+        var current = idOf(files, cluster);
         var stored = files.readAll(FILE);
         if (stored.isPresent() && stored.get().getLong() == current) {
             return stored.get().getLong();
         }
         var loss = stored.isPresent() ? current : NO_LOSS;
         if (stored.isPresent() || level.allows(FeatureLevel.REDELIVERED_FLAG)) {
-            var bytes = ByteBuffer.allocate(2 * Long.BYTES).putLong(current).putLong(loss);
-            BackgroundTasks.logFailure(files.replace(FILE, bytes.flip()), "recording the history of a shard");
+            write(files, FILE, current, loss);
         }
         return loss;
+    }
+
+    /** Records for the next engine that the writes of another site are lost, and returns whether that is news. */
+    public static boolean recordLoss(LeaderFiles files, UUID cluster, long loss) throws IOException {
+        var isNew = files.readAll(FILE)
+                .filter(stored -> stored.getLong(Long.BYTES) == loss)
+                .isEmpty();
+        if (isNew) {
+            write(files, FILE, idOf(files, cluster), loss);
+        }
+        return isNew;
+    }
+
+    /** Returns the lowest ID that an engine may use. The first leader of each history after the original one chooses it. */
+    public static long firstStorageId(LeaderFiles files, Shard shard, Instant now) throws IOException {
+        var generation = Generation.ofIndex(files.appliedIndex());
+        if (generation.equals(Generation.FIRST)) {
+            return 0;
+        }
+        var history = idOf(files, shard.cluster());
+        var stored = files.readAll(FIRST_ID);
+        if (stored.isPresent() && stored.get().getLong() == history) {
+            return stored.get().getLong();
+        }
+        var first = ShardIds.above(generation.storageIdFloor(now), shard.number());
+        write(files, FIRST_ID, history, first);
+        return first;
+    }
+
+    private static long idOf(LeaderFiles files, UUID cluster) {
+        var name = cluster + "/" + Generation.ofIndex(files.appliedIndex());
+        return UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getMostSignificantBits();
+    }
+
+    private static void write(LeaderFiles files, FileName name, long history, long value) throws IOException {
+        var bytes = ByteBuffer.allocate(2 * Long.BYTES).putLong(history).putLong(value);
+        BackgroundTasks.logFailure(files.replace(name, bytes.flip()), "recording the history of a shard");
     }
 
     /** Declares that the files have every write of the previous history, as they do after a switchover. */

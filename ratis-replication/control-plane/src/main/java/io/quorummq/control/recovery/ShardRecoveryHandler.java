@@ -16,6 +16,7 @@ import io.quorummq.control.protocol.RecoveryPlan;
 import io.quorummq.control.protocol.Target;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
+import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.FeatureLevel;
@@ -24,7 +25,6 @@ import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.backup.ShardOrigin;
-import io.quorummq.replication.backup.StoppedReplica;
 import io.quorummq.replication.consensus.GroupView;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.Member;
@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -68,8 +69,8 @@ public final class ShardRecoveryHandler implements NodeService {
 
     private static final int WAITING_MAX = 16;
 
-    private final UUID cluster;
-    private final Path data;
+    private final Supplier<UUID> newIds;
+    private final DataDirectory data;
     private final Shards shards;
     private final ReplicatedLayout layout;
     private final FeatureLevelMonitor levels;
@@ -95,15 +96,15 @@ public final class ShardRecoveryHandler implements NodeService {
     }
 
     public ShardRecoveryHandler(
-            UUID cluster,
-            Path data,
+            Supplier<UUID> newIds,
+            DataDirectory data,
             Shards shards,
             ReplicatedLayout layout,
             FeatureLevelMonitor levels,
             MetadataPropagation propagation,
             PeerClient peers,
             Scheduler scheduler) {
-        this.cluster = cluster;
+        this.newIds = newIds;
         this.data = data;
         this.shards = shards;
         this.layout = layout;
@@ -129,11 +130,11 @@ public final class ShardRecoveryHandler implements NodeService {
         var shard = shards.find(request.shard());
         var view = shard.flatMap(Shard::voterView);
         var knowsLeader = view.filter(GroupView::hasLeader).isPresent();
-        var id = ShardId.of(cluster, Integer.toString(request.shard()));
+        var id = ShardId.of(shards.metadata().cluster(), Integer.toString(request.shard()));
         try {
             var replica = request.readsFiles() && !knowsLeader
-                    ? StoppedReplica.in(id.directory(data), id)
-                    : Optional.<StoppedReplica>empty();
+                    ? data.replicaIn(id.directory(data.path()), id)
+                    : Optional.<ShardOrigin>empty();
             var position = replica.map(ShardOrigin::position).orElse(LogPosition.START);
             return new Survivor(
                     view.isPresent(),
@@ -149,7 +150,8 @@ public final class ShardRecoveryHandler implements NodeService {
 
     private Survivor examine(BackupRequest request) {
         try {
-            var found = OlderShard.in(Path.of(request.directory()), cluster, request.shard(), layout.current());
+            var found = OlderShard.in(
+                    Path.of(request.directory()), shards.metadata().cluster(), request.shard(), layout.current());
             found.backup().verify(() -> false);
             return new Survivor(
                     false, false, found.position().term(), found.position().index(), found.time(), "");
@@ -264,7 +266,7 @@ public final class ShardRecoveryHandler implements NodeService {
             RecoverRequest request, Layout.DataShard surveyed, Member node, RecoveryPlan plan, LeaderFiles files) {
         var origin = Objects.requireNonNullElse(
                 request.directory(), request.isEmpty() ? ShardRecovery.EMPTY : ShardRecovery.REPLICA);
-        var founder = new Member(UUID.randomUUID(), node.label(), node.host(), node.port());
+        var founder = new Member(newIds.get(), node.label(), node.host(), node.port());
         return layout.update(files, before -> {
                     if (!before.dataShard(request.shard()).equals(surveyed)) {
                         throw rejection("the replicas of shard " + request.shard() + " have just changed: try again");

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.recovery;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.CommandType;
@@ -12,7 +10,9 @@ import io.quorummq.control.shard.Shard;
 import io.quorummq.control.split.Splits;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
+import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Scheduler;
+import io.quorummq.replication.archive.HistoryDivergedException;
 import io.quorummq.replication.archive.LogBatch;
 import io.quorummq.replication.archive.ShippedEntry;
 import io.quorummq.replication.consensus.CommittedLog;
@@ -22,7 +22,6 @@ import io.quorummq.replication.leadership.ShardDependencies;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerService;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
@@ -56,6 +55,7 @@ final class ShardTailService implements PeerService {
     private final LongSupplier nanoTicker;
     private final long retainedBytes;
     private final Executor reads;
+    private final HistoryCheck history;
     private final Map<String, Long> retainedAt = new ConcurrentHashMap<>();
 
     record RetainRequest(String reader, long index) {}
@@ -66,17 +66,8 @@ final class ShardTailService implements PeerService {
         this.peers = peers;
         this.retainedBytes = retainedBytes;
         nanoTicker = scheduler::nanoTime;
+        history = new HistoryCheck(nanoTicker);
         reads = scheduler.newPool("log-tail-" + shard.name(), 2, READERS_MAX);
-    }
-
-    /** Encodes a request for the entries after an index. With no bytes, it asks only how many are waiting. */
-    static byte[] request(String reader, long afterIndex, int bytesMax) {
-        var name = reader.getBytes(UTF_8);
-        return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + name.length)
-                .putLong(afterIndex)
-                .putInt(bytesMax)
-                .put(name)
-                .array();
     }
 
     @Override
@@ -86,23 +77,28 @@ final class ShardTailService implements PeerService {
 
     @Override
     public CompletableFuture<byte[]> call(byte[] request) {
-        var in = ByteBuffer.wrap(request);
-        var afterIndex = in.getLong();
-        var bytesMax = in.getInt();
-        return read(UTF_8.decode(in).toString(), afterIndex, bytesMax).thenApply(ShardTail::encode);
+        return read(TailRequest.decode(request))
+                .thenApply(ShardTail::encode)
+                .exceptionallyCompose(
+                        failure -> FutureFailure.cause(failure) instanceof HistoryDivergedException diverged
+                                ? CompletableFuture.completedFuture(ShardTail.encode(0, diverged.encode()))
+                                : CompletableFuture.failedFuture(failure));
     }
 
-    CompletableFuture<ShardTail> read(String reader, long afterIndex, int bytesMax) {
+    /** The future fails only with {@link HistoryDivergedException}. */
+    CompletableFuture<ShardTail> read(TailRequest request) {
         return new FutureExecutor(reads)
-                .call(() -> readNow(reader, afterIndex, bytesMax))
+                .call(() -> readNow(request))
                 .toCompletableFuture()
                 .exceptionally(failure -> {
-                    LOG.debug("Shard {}: failed to read the log for {}", shard.name(), reader, failure);
-                    return ShardTail.UNAVAILABLE;
+                    LOG.debug("Shard {}: failed to read the log for {}", shard.name(), request.reader(), failure);
+                    return ShardTail.orUnavailable(failure);
                 });
     }
 
-    private ShardTail readNow(String reader, long afterIndex, int bytesMax) throws IOException {
+    private ShardTail readNow(TailRequest request) throws IOException {
+        var afterIndex = request.afterIndex();
+        var bytesMax = request.bytesMax();
         // The time is read first, so that everything confirmed before it has been applied when the index is read.
         var member = shard.raft();
         var silence = majoritySilence(member);
@@ -110,10 +106,17 @@ final class ShardTailService implements PeerService {
         var status = member.status();
         var store = shard.state().store();
         var head = store.applied();
-        if (!status.leads() || head.term() != status.term() || store.redoing() || afterIndex > head.index()) {
+        if (!status.leads() || head.term() != status.term() || store.redoing()) {
             return ShardTail.UNAVAILABLE;
         }
         var log = member.committedLog();
+        if (request.lastWrite().isPresent()
+                && history.hasDiverged(afterIndex, request.lastWrite().getAsLong(), status, silence, log)) {
+            throw new HistoryDivergedException(shard.number());
+        }
+        if (afterIndex > Math.min(head.index(), status.appliedIndex())) {
+            return request.lastWrite().isPresent() ? ShardTail.OVERTAKEN : ShardTail.UNAVAILABLE;
+        }
         var dependencies = store.table().find(ShardDependencies.FILE).orElse(null);
         var entries = new ArrayList<ShippedEntry>();
         var index = afterIndex;
@@ -126,7 +129,7 @@ final class ShardTailService implements PeerService {
             bytes += entries.get(entries.size() - 1).encodedBytes();
         }
         if (bytesMax > 0) {
-            retain(reader, afterIndex, log);
+            retain(request.reader(), afterIndex, log);
         }
         var isComplete = index == head.index();
         var lastMillis = entries.stream().mapToLong(ShippedEntry::millis).max().orElse(0);

@@ -4,7 +4,9 @@ package io.quorummq.control.replica;
 import io.quorummq.control.layout.ShardRecovery;
 import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.core.file.OwnerOnlyFiles;
+import io.quorummq.replication.backup.BackedUpShard;
+import io.quorummq.replication.backup.ShardOrigin;
+import io.quorummq.replication.consensus.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -30,14 +32,24 @@ record RecoveredFiles(DataDirectory data, Shard shard, ShardRecovery recovery) {
 
     /** Creates the files with which the new replica begins. */
     void rebuild() throws IOException {
-        OwnerOnlyFiles.createDirectory(abandoned());
-        recovery.originIn(abandoned(), shard.cluster(), shard.number())
-                .beginGeneration(shard.id().filesDirectory(data.path()), recovery.generation());
+        // Once this directory exists, a repetition takes the shard's directory for an unfinished copy.
+        var unused = data.disk(abandoned());
+        origin().beginGeneration(data.disk(shard.id().filesDirectory(data.path())), recovery.generation());
         data.sync(shard.id().directory(data.path()));
         data.sync(data.path());
     }
 
+    private ShardOrigin origin() throws IOException {
+        return switch (recovery.origin()) {
+            case ShardRecovery.EMPTY -> ShardOrigin.EMPTY;
+            case ShardRecovery.REPLICA ->
+                data.replicaIn(abandoned(), shard.id())
+                        .orElseThrow(() -> new IOException(abandoned() + " has no replica"));
+            default -> BackedUpShard.of(Path.of(recovery.origin()), shard.cluster(), shard.number());
+        };
+    }
+
     private Path abandoned() {
-        return data.path().resolve("abandoned-shard-" + shard.name() + "-" + recovery.generation());
+        return ShardId.abandonedIn(data.path(), shard.number(), recovery.generation());
     }
 }

@@ -185,6 +185,9 @@ final class ReplicaLifecycle {
         files.abandon();
         var next = new ReplicaMarker(ReplicaMarker.State.LEFT, marker.replica(), recovery.generation());
         if (recovery.node().equals(shared.identity().self().id())) {
+            // After a crash, the node may start with an older layout, and must not take an unfinished copy for its
+            // replica.
+            mark(ReplicaMarker.State.LEFT);
             files.rebuild();
             next = new ReplicaMarker(
                     ReplicaMarker.State.RECOVERED,
@@ -269,7 +272,7 @@ final class ReplicaLifecycle {
         var leader = shard.reportedLeader();
         if (leader.isPresent() && now - askedAt >= pause.toNanos()) {
             askedAt = now;
-            var asked = MoveExecutor.askWhetherLeft(shared.peers(), leader.get(), id());
+            var asked = MoveExecutor.askWhetherLeft(shared.peers(), leader.get(), id(), listed().generation());
             question = asked;
             BackgroundTasks.whenDone(asked, (hasLeft, failure) -> wake.run());
         }

@@ -2,10 +2,13 @@
 package io.quorummq.control.shard;
 
 import io.quorummq.core.file.DurableText;
+import io.quorummq.replication.backup.ShardOrigin;
+import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.store.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A node's data directory. The control plane reaches its own files only through it, so that they can be simulated. */
 public interface DataDirectory {
@@ -21,6 +24,9 @@ public interface DataDirectory {
 
     /** Returns the disk whose root is the directory, which is created if it is missing. */
     Disk disk(Path directory) throws IOException;
+
+    /** Examines the replica in a directory without changing it, and returns empty if it has no data. */
+    Optional<ShardOrigin> replicaIn(Path directory, ShardId shard) throws IOException;
 
     /** Renames a directory atomically. */
     void move(Path from, Path to) throws IOException;

@@ -4,6 +4,9 @@ package io.quorummq.control.shard;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.replication.backup.ShardOrigin;
+import io.quorummq.replication.backup.StoppedReplica;
+import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.LocalDisk;
 import java.io.File;
@@ -12,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 
 /** The data directory in the local file system. */
 public record LocalDataDirectory(Path path) implements DataDirectory {
@@ -35,6 +39,11 @@ public record LocalDataDirectory(Path path) implements DataDirectory {
     @Override
     public Disk disk(Path directory) throws IOException {
         return new LocalDisk(directory);
+    }
+
+    @Override
+    public Optional<ShardOrigin> replicaIn(Path directory, ShardId shard) throws IOException {
+        return StoppedReplica.in(directory, shard).map(ShardOrigin.class::cast);
     }
 
     @Override

@@ -21,4 +21,9 @@ public record Site(UUID cluster, Map<String, NodeAddress> nodes) {
     public static Site of(ClusterConfiguration cluster) {
         return new Site(cluster.clusterId(), cluster.nodes());
     }
+
+    /** Returns the site of a node that runs with the given peer endpoint. Only a single node may depart from its configuration. */
+    public static Site of(ClusterConfiguration cluster, NodeAddress own) {
+        return cluster.others().isEmpty() ? new Site(cluster.clusterId(), Map.of(cluster.self(), own)) : of(cluster);
+    }
 }

@@ -12,6 +12,7 @@ import io.quorummq.replication.peer.PeerService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,17 @@ public record SiteCommand<Q, R>(String name, Class<Q> request, Class<R> response
     /** Takes the next step in sealing or unsealing a primary, and responds whether all shards have got there. */
     public static final SiteCommand<Seal, Boolean> SEAL = of("seal", Seal.class, Boolean.class, 30);
 
-    /** Fails if a standby could not start as a primary with its configuration files. */
-    public static final SiteCommand<Empty, Empty> CHECK = of("check", Empty.class, Empty.class, 60);
+    /** Fails if a standby could not start as a primary with its configuration, plugins and ports. */
+    static final SiteCommand<Check, Empty> CHECK = of("check", Check.class, Empty.class, 60);
+
+    /** Is {@link #CHECK} with the time to read all data. */
+    static final SiteCommand<Check, Empty> LONG_CHECK = of("check", Check.class, Empty.class, 24 * 3600);
+
+    /** Makes an old primary return to its {@link FormerFiles}. The other nodes of its site follow. */
+    public static final SiteCommand<Promotion, Empty> RESUME = of("resume", Promotion.class, Empty.class, 120);
+
+    /** Tells a standby that its primary has ended the pairing. */
+    static final SiteCommand<Empty, Empty> REMOVE = of("remove", Empty.class, Empty.class, 5);
 
     /** Stops a standby from following for a while, and takes back its preparation. Responds with what it has. */
     public static final SiteCommand<Empty, Frozen> FREEZE = of("freeze", Empty.class, Frozen.class, 120);
@@ -51,10 +61,11 @@ public record SiteCommand<Q, R>(String name, Class<Q> request, Class<R> response
     /** Makes a standby promise not to use a seal, take back its preparation, and follow again. */
     public static final SiteCommand<Seal, Empty> CANCEL = of("cancel", Seal.class, Empty.class, 120);
 
+    /** Holds the status of the calling node. */
     public record Greeting(@Nullable SiteStatus caller) {}
 
-    /** Holds the caller's position, and the highest feature level that it supports. */
-    public record LogRequest(UUID cluster, String node, int level, List<Long> indexes) {}
+    /** Holds the caller's position, the time of its last write in each shard, and the highest feature level that it supports. */
+    public record LogRequest(UUID cluster, String node, int level, List<Long> indexes, List<Long> lastWrites) {}
 
     /**
      * Holds a request to a service of a shard.
@@ -64,10 +75,25 @@ public record SiteCommand<Q, R>(String name, Class<Q> request, Class<R> response
      */
     public record CopyRequest(int shard, @Nullable NodeAddress replica, String service, String request) {}
 
-    /** Names a switchover, or with null none. */
-    public record Seal(@Nullable String id) {}
+    /** Known damage fails every check but that of a forced promotion. */
+    record Check(Optional<Boolean> readsData) {
+        static final Check FORCED = new Check(Optional.empty());
+        static final Check PLANNED = new Check(Optional.of(false));
+        static final Check WITH_DATA = new Check(Optional.of(true));
+    }
 
-    public record Frozen(SiteStatus status, String hash) {}
+    /**
+     * Names a switchover, or with null none.
+     *
+     * @param loss identifies what the other site did before this one returned to its former files, if it has
+     */
+    public record Seal(@Nullable String id, @Nullable Long loss) {
+        public static Seal of(@Nullable String id) {
+            return new Seal(id, null);
+        }
+    }
+
+    record Frozen(SiteStatus status, String hash) {}
 
     /** Executes a request, and may block. Whatever it throws rejects the request. */
     public interface Handler<Q, R> {

@@ -8,7 +8,7 @@ public enum SiteRole {
     STANDBY,
     /** It has stopped following, and is promoted as soon as the other nodes of its site are prepared too. */
     PREPARED,
-    /** It is turning its copy into the files of a cluster. There is no way back. */
+    /** It is turning its copy, or its former files, into those of a primary. This cannot be canceled. */
     PROMOTING,
     PRIMARY,
     /** It has learned of a newer primary, and is putting its files aside. */

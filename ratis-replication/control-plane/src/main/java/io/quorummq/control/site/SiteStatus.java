@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.site;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param promotion the last promotion that it knows of
  * @param seal on a primary, the switchover for which shard 0 is sealed; on a standby, the one for which all shards are
- * @param isReady whether it serves clients as a primary, or could be promoted as a standby
+ * @param isReady whether it serves clients as a primary, or has a complete copy as a standby
+ * @param details empty if the node runs release 0.4.0
  */
 public record SiteStatus(
         Site site,
@@ -19,7 +24,56 @@ public record SiteStatus(
         @Nullable Promotion promotion,
         @Nullable String seal,
         boolean isReady,
-        Progress progress) {
+        Progress progress,
+        Optional<Details> details) {
+    /** Clients cannot work from the seal of a switchover until the standby has caught up. */
+    private static final Duration LAG_MAX = Duration.ofSeconds(30);
+
+    /** Returns why this standby node could not take over now, if it could not. */
+    public Optional<String> obstacle(Instant now) {
+        if (!progress.problem().isEmpty()) {
+            return Optional.of(progress.problem());
+        }
+        return isReady ? excessiveLag(now) : Optional.of("has no complete copy yet");
+    }
+
+    Optional<FormerFiles> former() {
+        return details.flatMap(Details::former);
+    }
+
+    Optional<String> excessiveLag(Instant now) {
+        return Optional.of(progress.lag(now))
+                .filter(lag -> lag.compareTo(LAG_MAX) > 0)
+                .map(lag -> "is " + lag.toSeconds() + " s behind; allowed: " + LAG_MAX.toSeconds() + " s");
+    }
+
+    /** Returns the services that a node of one site has and the other site lacks, once all of its nodes have named theirs. */
+    public static List<String> servicesOnlyOn(Collection<SiteStatus> one, Collection<SiteStatus> other) {
+        var known = other.stream().flatMap(node -> node.details.stream()).toList();
+        if (known.isEmpty() || other.stream().anyMatch(node -> node.site.nodes().size() > known.size())) {
+            return List.of();
+        }
+        return one.stream()
+                .flatMap(node -> node.details.stream())
+                .flatMap(node -> node.services().stream())
+                .filter(service ->
+                        known.stream().noneMatch(node -> node.services().contains(service)))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * What else bears on a change of the roles.
+     *
+     * @param former the files to which a sealed primary can return, or a standby node while it has no better copy
+     * @param services what the node's own configuration makes it run as a primary, such as backups and plugins
+     */
+    public record Details(boolean isRemoved, Optional<FormerFiles> former, List<String> services) {
+        public Details {
+            services = List.copyOf(services);
+        }
+    }
 
     /**
      * How far a standby node has come.
@@ -33,6 +87,10 @@ public record SiteStatus(
 
         public Progress {
             indexes = List.copyOf(indexes);
+        }
+
+        public Duration lag(Instant now) {
+            return Duration.ofMillis(Math.max(0, now.toEpochMilli() - untilMillis));
         }
 
         public Progress withProblem(String text) {

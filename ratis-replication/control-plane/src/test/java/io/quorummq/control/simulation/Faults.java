@@ -70,7 +70,9 @@ record Faults(SimulatedCluster cluster, EventLoop loop) {
                     && members.stream()
                             .allMatch(member -> cluster.node(member.label())
                                             .raftLogs
-                                            .getOrDefault(shard, new RaftStorage(member.id(), List.of()))
+                                            .getOrDefault(
+                                                    shard,
+                                                    new RaftStorage(cluster.group(shard), member.id(), List.of()))
                                             .length
                                     > 0);
         });

@@ -15,24 +15,27 @@ final class History {
     private final Users users;
     private final Faults faults;
 
-    private History(long seed) {
-
-        loop = new EventLoop(seed);
-        cluster = new SimulatedCluster(loop);
+    History(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        loop = cluster.loop;
         users = new Users(cluster);
         faults = new Faults(cluster, loop);
     }
 
     /** Runs the history of a seed, and throws an {@link AssertionError} if it violates an {@link Invariant}. */
     static EventLoop run(long seed) {
-        var history = new History(seed);
-        LogCapture.during(history.loop, history::run);
-        history.loop.violation().ifPresent(violation -> {
+        var history = new History(new SimulatedCluster(new EventLoop(seed)));
+        return checked(seed, history.loop, history::run);
+    }
+
+    static EventLoop checked(long seed, EventLoop loop, Runnable history) {
+        LogCapture.during(loop, history);
+        loop.violation().ifPresent(violation -> {
             throw new AssertionError(
                     "-D" + TestSeed.PROPERTY + "=" + seed + " violates " + violation.getMessage(),
                     violation.getCause());
         });
-        return history.loop;
+        return loop;
     }
 
     private void run() {
@@ -65,7 +68,7 @@ final class History {
         }
     }
 
-    private void settle() {
+    void settle() {
         loop.trace("the faults end");
         var deadline = loop.now() + SETTLING_MAX.toNanos();
         var settledLayout = -1L;

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,13 +20,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the simulation itself: it compiles the control plane without one safety check, and expects a violation. Some
- * take minutes to find, so by default it removes only one, and verifies that it can still locate the others.
+ * take minutes to find, so by default it removes only three, and verifies that it can still locate the others.
  */
 class SafetyCheckRemovalTest {
     private static final boolean REMOVES_ALL = Boolean.getBoolean("quorummq.test.simulation.mutations");
     private static final Path SOURCES = Path.of("src/main/java/io/quorummq/control");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final int HISTORIES_MAX = 5000;
+    private static final Map<String, Class<?>> OTHER_HISTORIES =
+            Map.of("site/StandbyRole", SiteHistory.class, "placement/MoveExecutor", ShardRecoveryHistory.class);
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '@', textBlock = """
@@ -36,6 +39,8 @@ class SafetyCheckRemovalTest {
             majority of copies            @ NO_DATA_LOST               @ split/CopyPoll                     @ >= split.majority()                              @ >= 1
             no vote without a copy        @ NO_DATA_LOST               @ split/Splits                       @ shard.id().filesDirectory(data.path()))          @ shard.id().filesDirectory(data.path())) || true
             leave before deletion         @ REPLICAS_KEPT              @ replica/ReplicaLifecycle           @ !asked.isCompletedExceptionally() && asked.join() @ true
+            verified copy before deletion @ COPY_KEPT                  @ site/StandbyRole                   @ && hasVerifiedCopy()                             @ && true
+            history before deletion       @ REPLICAS_KEPT              @ placement/MoveExecutor             @ isOfSameHistory(context, request)                @ true
             """)
     void simulationFindsTheViolation(
             String check, String invariants, String type, String code, String replacement, @TempDir Path classes)
@@ -43,7 +48,9 @@ class SafetyCheckRemovalTest {
         var source = SOURCES.resolve(type + ".java");
         var text = Files.readString(source);
         assertThat(text).containsOnlyOnce(code);
-        if (!REMOVES_ALL && !invariants.equals(Invariant.ONE_CONFIGURATION.name())) {
+        if (!REMOVES_ALL
+                && !OTHER_HISTORIES.containsKey(type)
+                && !invariants.equals(Invariant.ONE_CONFIGURATION.name())) {
             return;
         }
         var changed = Files.writeString(classes.resolve(source.getFileName()), text.replace(code, replacement));
@@ -60,7 +67,7 @@ class SafetyCheckRemovalTest {
                                 changed.toString()))
                 .isZero();
 
-        var violation = firstViolation(classes);
+        var violation = firstViolation(classes, OTHER_HISTORIES.getOrDefault(type, History.class));
 
         assertThat(violation)
                 .as("a violation without the " + check)
@@ -70,7 +77,7 @@ class SafetyCheckRemovalTest {
         System.getLogger(getClass().getName()).log(System.Logger.Level.INFO, check + ": " + violation.orElseThrow());
     }
 
-    private static Optional<String> firstViolation(Path changedClasses) throws Exception {
+    private static Optional<String> firstViolation(Path changedClasses, Class<?> history) throws Exception {
         var urls = new ArrayList<>(List.of(changedClasses.toUri().toURL()));
         for (var entry : CLASS_PATH.split(File.pathSeparator, -1)) {
             urls.add(Path.of(entry).toUri().toURL());
@@ -79,7 +86,7 @@ class SafetyCheckRemovalTest {
         var previous = thread.getContextClassLoader();
         try (var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             thread.setContextClassLoader(loader);
-            var run = loader.loadClass(History.class.getName()).getDeclaredMethod("run", long.class);
+            var run = loader.loadClass(history.getName()).getDeclaredMethod("run", long.class);
             run.setAccessible(true);
             for (var seed = 1L; seed <= HISTORIES_MAX; seed++) {
                 run.invoke(null, seed);

@@ -5,6 +5,7 @@ import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.LayoutFormat;
 import io.quorummq.control.layout.PlacementPolicy;
 import io.quorummq.control.layout.ReplicaMove;
+import io.quorummq.control.layout.ShardRecovery;
 import io.quorummq.control.layout.ShardSplit;
 import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.placement.MoveExecutor;
@@ -17,14 +18,15 @@ import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks the {@link Invariant}s that must hold at every moment, whenever something happens that could break one. */
@@ -80,6 +82,11 @@ final class SafetyChecker {
             var before = layout;
             layout = LayoutFormat.parse(files.text(ClusterFiles.LAYOUT).orElseThrow());
             checkSplit(before);
+            IntStream.range(1, before.shardCount())
+                    .filter(number -> !before.dataShard(number)
+                            .recovery()
+                            .equals(layout.dataShard(number).recovery()))
+                    .forEach(this::acceptStatedLoss);
             layout.moves().stream()
                     .filter(move -> !before.moves().contains(move))
                     .forEach(move -> checkMove(move, before));
@@ -142,15 +149,37 @@ final class SafetyChecker {
         return layout.lastSplit().filter(split -> !committedMessages.containsKey(split.target())).stream()
                 .flatMap(split -> Stream.of("split-" + split.number(), "shard-" + split.target() + "/files"))
                 .flatMap(name -> Stream.ofNullable(node.directories.get(SimulatedNode.DATA.resolve(name))))
-                .flatMap(disk -> {
-                    try (var store = Store.open(new MemoryDisk().copyFrom(disk), StoreSettings.DEFAULT)) {
-                        store.recover(-1);
-                        return Message.parse(
-                                new ClusterFiles(() -> store).text(Message.FILE).orElse(""))
-                                .stream();
-                    }
-                })
+                .flatMap(disk -> messagesIn(disk).stream())
                 .toList();
+    }
+
+    private static List<Message> messagesIn(MemoryDisk disk) {
+        try (var store = Store.open(new MemoryDisk().copyFrom(disk), StoreSettings.DEFAULT)) {
+            store.recover(-1);
+            return Message.parse(
+                    new ClusterFiles(() -> store).text(Message.FILE).orElse(""));
+        }
+    }
+
+    List<Message> messagesOf(int shard) {
+        return committedMessages.getOrDefault(shard, List.of());
+    }
+
+    /** A recovery may lose what no intact replica on a remaining node has, or with {@code --empty} everything. */
+    private void acceptStatedLoss(int shard) {
+        var origin = layout.dataShard(shard).recovery().orElseThrow().origin();
+        var lost = new HashSet<>(messagesOf(shard));
+        for (var node : cluster.group(0).configuration().members()) {
+            var replica = cluster.node(node.label()).raftLogs.get(shard);
+            if (origin.equals(ShardRecovery.REPLICA) && replica != null && replica.length > 0 && !replica.isDamaged) {
+                var disk = new MemoryDisk();
+                replica.copyTo(disk);
+                messagesIn(disk).forEach(lost::remove);
+            }
+        }
+        loop.reached("recovery from " + origin + (lost.isEmpty() ? "" : " with a loss"));
+        confirmed.removeAll(lost);
+        messageVersions.remove(shard);
     }
 
     void started(SimulatedEngine engine) {
@@ -163,6 +192,7 @@ final class SafetyChecker {
     private boolean isCurrent(SimulatedEngine engine) {
         return engine.isActive()
                 && !engine.leader.isFenced()
+                && engine.leader.appliedIndex() >= cluster.group(engine.shard()).firstIndex
                 && cluster.group(engine.shard()).term() == engine.leader.term();
     }
 
@@ -204,11 +234,11 @@ final class SafetyChecker {
         }
     }
 
-    void replicaDeleted(SimulatedNode node, int shard, UUID replica) {
+    void replicaDeleted(SimulatedNode node, int shard, RaftStorage replica) {
         loop.trace(node + " deletes its replica of shard " + shard);
         loop.reached("replica deleted");
         loop.require(
-                !cluster.group(shard).configuration().includes(replica),
+                !replica.group.configuration().includes(replica.id),
                 Invariant.REPLICAS_KEPT,
                 () -> node + " has deleted a member of shard " + shard);
     }
@@ -232,7 +262,11 @@ final class SafetyChecker {
         cluster.node(member.label())
                 .process()
                 .ifPresent(asker -> BackgroundTasks.whenDone(
-                        MoveExecutor.askWhetherLeft(asker.peers, shard.replicaOn(leader.self()), member.id()),
+                        MoveExecutor.askWhetherLeft(
+                                asker.peers,
+                                shard.replicaOn(leader.self()),
+                                member.id(),
+                                layout.dataShard(shard.number()).generation()),
                         (hasLeft, failure) -> loop.require(
                                 failure != null
                                         || !hasLeft

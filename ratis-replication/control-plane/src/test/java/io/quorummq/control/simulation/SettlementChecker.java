@@ -50,6 +50,9 @@ record SettlementChecker(SimulatedCluster cluster) {
                 .filter(shard -> shard == 0 || layout.dataShard(shard).holders().contains(node.label()))
                 .mapToObj(shard -> SimulatedNode.DATA.resolve("shard-" + shard + "/files"))
                 .collect(Collectors.toSet());
+        node.directories.keySet().stream()
+                .filter(path -> path.toString().contains("abandoned-"))
+                .forEach(expected::add);
         return expected.equals(node.directories.keySet())
                 ? Optional.empty()
                 : Optional.of(node + " has the directories " + node.directories.keySet() + " in the layout\n"

@@ -3,6 +3,7 @@ package io.quorummq.control.simulation;
 
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.PlacementPolicy;
+import io.quorummq.replication.store.Generation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +24,22 @@ final class SimulatedCluster {
     final List<SimulatedNode> nodes;
     final SimulatedNetwork network;
     final SafetyChecker checker;
-    private final Map<Integer, SimulatedGroup> groups = new TreeMap<>();
+    private final Map<String, SimulatedGroup> groups = new TreeMap<>();
     private final int initialShards;
 
     SimulatedCluster(EventLoop loop) {
+        this(loop, 3 + loop.below(3), 0);
+    }
+
+    /** Creates a cluster with the given number of shards, or for 0 with a random one. */
+    SimulatedCluster(EventLoop loop, int nodeCount, int shards) {
         this.loop = loop;
-        nodes = IntStream.rangeClosed(1, 3 + loop.below(3))
+        nodes = IntStream.rangeClosed(1, nodeCount)
                 .mapToObj(number -> new SimulatedNode(this, "n" + number))
                 .toList();
         network = new SimulatedNetwork(this);
         checker = new SafetyChecker(this);
-        initialShards = 1 + loop.below(3);
+        initialShards = shards > 0 ? shards : 1 + loop.below(3);
     }
 
     Layout initialLayout(Layout empty) {
@@ -46,7 +52,17 @@ final class SimulatedCluster {
     }
 
     SimulatedGroup group(int shard) {
-        return groups.computeIfAbsent(shard, number -> new SimulatedGroup(this, number));
+        var layout = checker.layout();
+        return group(
+                shard,
+                shard == 0 || shard >= layout.shardCount()
+                        ? Generation.FIRST
+                        : layout.dataShard(shard).generation());
+    }
+
+    /** Each recovery of a shard forms a new group. */
+    SimulatedGroup group(int shard, Generation generation) {
+        return groups.computeIfAbsent(shard + "/" + generation, key -> new SimulatedGroup(this, shard, generation));
     }
 
     List<SimulatedProcess> processes() {
@@ -55,7 +71,9 @@ final class SimulatedCluster {
 
     /** Returns the engines that clients can reach, which include those of deposed leaders. */
     List<SimulatedEngine> engines() {
-        return processes().stream()
+        return nodes.stream()
+                .filter(node -> group(0).configuration().includes(node.self().id()))
+                .flatMap(node -> node.process().stream())
                 .flatMap(process -> process.shards.all().stream())
                 .flatMap(shard -> shard.serving().stream())
                 .map(SimulatedEngine::of)

@@ -4,6 +4,8 @@ package io.quorummq.control.simulation;
 import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.file.DurableText;
+import io.quorummq.replication.backup.ShardOrigin;
+import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.store.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,6 +82,14 @@ record SimulatedDataDirectory(SimulatedNode node, SimulatedScheduler process, Sa
     @Override
     public void move(Path from, Path to) throws IOException {
         step();
+        if (from.getFileName().toString().startsWith("shard-")) {
+            node.directories.put(to, node.directories.remove(ShardId.filesIn(from)));
+            node.abandonedLogs.put(
+                    to,
+                    node.raftLogs.remove(
+                            Integer.valueOf(from.getFileName().toString().substring("shard-".length()))));
+            return;
+        }
         Objects.requireNonNull(node.directories.get(to))
                 .copyFrom(Objects.requireNonNull(node.directories.remove(from)));
     }
@@ -98,7 +108,7 @@ record SimulatedDataDirectory(SimulatedNode node, SimulatedScheduler process, Sa
             if (name.startsWith("shard-")) {
                 var shard = Integer.parseInt(name.substring("shard-".length()));
                 Optional.ofNullable(node.raftLogs.remove(shard))
-                        .ifPresent(log -> checker.replicaDeleted(node, shard, log.id));
+                        .ifPresent(log -> checker.replicaDeleted(node, shard, log));
             }
             checker.checkMessages();
         }
@@ -119,5 +129,16 @@ record SimulatedDataDirectory(SimulatedNode node, SimulatedScheduler process, Sa
     @Override
     public long totalBytes() {
         return DISK_BYTES;
+    }
+
+    @Override
+    public Optional<ShardOrigin> replicaIn(Path directory, ShardId shard) throws IOException {
+        var stored = directory.equals(shard.directory(path()))
+                ? node.raftLogs.get(Integer.valueOf(shard.name()))
+                : node.abandonedLogs.get(directory);
+        if (stored != null && stored.isDamaged) {
+            throw new IOException("the Raft log is corrupt");
+        }
+        return stored == null || stored.length == 0 ? Optional.empty() : Optional.of(stored);
     }
 }

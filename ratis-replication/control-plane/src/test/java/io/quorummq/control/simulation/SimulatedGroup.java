@@ -2,6 +2,7 @@
 package io.quorummq.control.simulation;
 
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.store.Generation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -25,6 +26,10 @@ final class SimulatedGroup {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
 
     final int number;
+
+    /** The index of the first entry, which follows that of a split's or a recovery's copy. */
+    final long firstIndex;
+
     final List<LogEntry> log = new ArrayList<>();
     private final SimulatedCluster cluster;
     private final EventLoop loop;
@@ -49,7 +54,8 @@ final class SimulatedGroup {
 
     private record Change(List<Member> next, long caughtUpAt, CompletableFuture<Void> result) {}
 
-    SimulatedGroup(SimulatedCluster cluster, int number) {
+    SimulatedGroup(SimulatedCluster cluster, int number, Generation generation) {
+        firstIndex = generation.start().index() + 1;
         this.cluster = cluster;
         this.number = number;
         loop = cluster.loop;
@@ -76,6 +82,9 @@ final class SimulatedGroup {
 
     void closed(SimulatedMember member) {
         open.remove(member);
+        if (member == leader && member.scheduler.isAlive()) {
+            endChange(new IOException("the replica was closed"));
+        }
     }
 
     Optional<SimulatedMember> reach(SimulatedMember from, UUID id) {
@@ -152,7 +161,9 @@ final class SimulatedGroup {
         writer.storage().length = log.size();
         writer.applyUpTo(log.size());
         replicate(writer);
-        cluster.checker.committed(number, writer.files());
+        if (cluster.group(number) == this) {
+            cluster.checker.committed(number, writer.files());
+        }
     }
 
     private void replicate(SimulatedMember from) {

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One process's member of a {@link SimulatedGroup}. It applies the log to the real store, and runs the real leader code. */
 final class SimulatedMember implements GroupMember, GroupMembership {
-    /** The index of the first entry, which follows that of a split's copy. */
-    private static final long FIRST_INDEX = 2;
-
     private static final long TIMEOUT_NANOS = Duration.ofMillis(1500).toNanos();
 
     final SimulatedNode node;
@@ -57,7 +54,7 @@ final class SimulatedMember implements GroupMember, GroupMembership {
         this.shard = shard;
         this.fresh = fresh;
         loop = cluster.loop;
-        group = cluster.group(shard.number());
+        group = node.raftLogs.getOrDefault(shard.number(), fresh).group;
         role = new SimulatedLeaderRole(cluster, group, this, shard.leaderBroker());
     }
 
@@ -117,7 +114,7 @@ final class SimulatedMember implements GroupMember, GroupMembership {
     private void recover() throws IOException {
         applied = 0;
         applying = 0;
-        shard.state().recover(storage().length == 0 ? -1 : FIRST_INDEX + storage().length - 1);
+        shard.state().recover(storage().length == 0 ? -1 : group.firstIndex + storage().length - 1);
     }
 
     /** Receives the leader's log, and before that its initial files if this replica has none. */
@@ -147,7 +144,7 @@ final class SimulatedMember implements GroupMember, GroupMembership {
             if (entry.operations().isPresent()) {
                 var outcome = shard.state()
                         .apply(
-                                FIRST_INDEX + applied,
+                                group.firstIndex + applied,
                                 entry.term(),
                                 entry.operations().get().duplicate());
                 loop.require(
@@ -155,7 +152,7 @@ final class SimulatedMember implements GroupMember, GroupMembership {
                         Invariant.NO_DATA_LOST,
                         () -> "the files of shard " + shard.name() + " on " + node + " differ from the leader's");
             } else {
-                shard.state().skip(new LogPosition(entry.term(), FIRST_INDEX + applied));
+                shard.state().skip(new LogPosition(entry.term(), group.firstIndex + applied));
             }
         }
     }
@@ -236,13 +233,13 @@ final class SimulatedMember implements GroupMember, GroupMembership {
 
     @Override
     public RaftStatus status() {
-        var last = FIRST_INDEX + storage().length - 1;
+        var last = group.firstIndex + storage().length - 1;
         return new RaftStatus(
                 shard.name(),
                 leads(),
                 leader == null ? null : leader.id(),
                 storage().term,
-                FIRST_INDEX + applied - 1,
+                group.firstIndex + applied - 1,
                 last,
                 last,
                 -1,
@@ -263,7 +260,7 @@ final class SimulatedMember implements GroupMember, GroupMembership {
                 storage().term,
                 leads(),
                 other,
-                FIRST_INDEX + applied - 1,
+                group.firstIndex + applied - 1,
                 OptionalLong.empty(),
                 Duration.ofNanos(TIMEOUT_NANOS)));
     }
@@ -357,5 +354,10 @@ final class SimulatedMember implements GroupMember, GroupMembership {
     @Override
     public CompletableFuture<Void> repair(Duration limit) {
         throw new UnsupportedOperationException("damaged files are not simulated");
+    }
+
+    @Override
+    public boolean isThirdCopyMissing() {
+        return false;
     }
 }

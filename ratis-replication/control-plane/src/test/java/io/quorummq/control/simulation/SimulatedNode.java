@@ -21,6 +21,7 @@ final class SimulatedNode implements NodeIdentity {
     final Map<String, String> texts = new TreeMap<>();
     final SortedMap<Path, MemoryDisk> directories = new TreeMap<>();
     final Map<Integer, RaftStorage> raftLogs = new TreeMap<>();
+    final Map<Path, RaftStorage> abandonedLogs = new TreeMap<>();
     private final SimulatedCluster cluster;
     private final Member member;
     private @Nullable SimulatedProcess process;

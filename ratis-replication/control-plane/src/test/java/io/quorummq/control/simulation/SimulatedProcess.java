@@ -29,6 +29,7 @@ import io.quorummq.control.protocol.AutoSplitStatus;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.MachineInfo;
 import io.quorummq.control.protocol.OutboxListing;
+import io.quorummq.control.recovery.ShardRecoveryHandler;
 import io.quorummq.control.replica.DataReplicas;
 import io.quorummq.control.replica.ManagedReplica;
 import io.quorummq.control.replica.ReplicaContext;
@@ -36,6 +37,7 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.NodeServices;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.DataDirectory;
+import io.quorummq.control.shard.ReplicaMarker;
 import io.quorummq.control.shard.ReplicaSpec;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.ShardEngine;
@@ -166,6 +168,8 @@ final class SimulatedProcess {
                 splitCommands::lastSplit,
                 Optional::empty,
                 peers);
+        var levels = new FeatureLevelMonitor(
+                new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN), this::levelRaiser, reports::status);
         var balancer = new LeaderBalancer(self, shards, layout, reports::status, BALANCE_AFTER, scheduler::nanoTime);
         return List.of(
                 new LiveConfiguration(
@@ -197,10 +201,9 @@ final class SimulatedProcess {
                         scheduler),
                 new ShardCommandHandler(shards, layout, level, newShardCheck, placement, propagation, balancer),
                 splitCommands,
-                new FeatureLevelMonitor(
-                        new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN),
-                        this::levelRaiser,
-                        reports::status),
+                levels,
+                new ShardRecoveryHandler(
+                        cluster.loop::newId, data, shards, layout, levels, propagation, peers, scheduler),
                 reports);
     }
 
@@ -355,6 +358,9 @@ final class SimulatedProcess {
             shard.open(
                     () -> {
                         var storage = new RaftStorage(
+                                cluster.group(
+                                        shard.number(),
+                                        ReplicaMarker.read(data, shard.number()).generation()),
                                 id,
                                 founders.stream()
                                         .map(shard::replicaOn)

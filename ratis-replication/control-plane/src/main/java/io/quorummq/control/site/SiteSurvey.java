@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.node.standby;
+package io.quorummq.control.site;
 
-import io.quorummq.control.site.Site;
-import io.quorummq.control.site.SiteCommand;
-import io.quorummq.control.site.SiteStatus;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.replication.peer.NodeAddress;
 import java.util.List;
@@ -36,10 +33,10 @@ public record SiteSurvey(List<NodeEntry> local, List<NodeEntry> remote) {
     }
 
     /** Asks all nodes, which takes a few seconds at most. */
-    static SiteSurvey take(SiteFiles files, SiteClient client) {
-        var local = ask(Site.of(files.cluster()), client);
+    static SiteSurvey take(SiteStorage files, SiteClient client) {
+        var local = ask(files.site(), client);
         var remote = ask(files.state().other(), client);
-        return new SiteSurvey(local.join(), remote.join());
+        return new SiteSurvey(client.join(local), client.join(remote));
     }
 
     static CompletableFuture<List<NodeEntry>> ask(Site site, SiteClient client) {
@@ -66,5 +63,20 @@ public record SiteSurvey(List<NodeEntry> local, List<NodeEntry> remote) {
         return Stream.concat(local.stream(), remote.stream())
                 .flatMap(node -> node.status().stream())
                 .toList();
+    }
+
+    static List<SiteStatus> statusesOf(List<NodeEntry> nodes) {
+        return nodes.stream().flatMap(node -> node.status().stream()).toList();
+    }
+
+    int newestGeneration() {
+        return statuses().stream().mapToInt(SiteStatus::generation).max().orElse(0);
+    }
+
+    /** Returns whether the primary has ended its pairing with this site. */
+    public boolean isRemoved() {
+        return statusesOf(local).stream()
+                .flatMap(status -> status.details().stream())
+                .anyMatch(SiteStatus.Details::isRemoved);
     }
 }

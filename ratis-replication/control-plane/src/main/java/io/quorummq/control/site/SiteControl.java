@@ -1,17 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.node.standby;
+package io.quorummq.control.site;
 
-import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.protocol.AdminRequests.NodeRequest;
 import io.quorummq.control.protocol.Empty;
-import io.quorummq.control.site.Promotion;
-import io.quorummq.control.site.Site;
-import io.quorummq.control.site.SiteCommand;
-import io.quorummq.control.site.SiteRole;
-import io.quorummq.control.site.SiteState;
-import io.quorummq.control.site.SiteStatus;
+import io.quorummq.control.site.SiteSurvey.NodeEntry;
 import io.quorummq.core.thread.Poller;
-import io.quorummq.node.standby.SiteSurvey.NodeEntry;
 import io.quorummq.replication.store.Generation;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -40,26 +34,33 @@ public final class SiteControl implements AutoCloseable {
     private static final Duration POLL_PERIOD = Duration.ofMillis(100);
     private static final Duration STEP_MAX = Duration.ofMinutes(1);
     private static final Duration START_MAX = Duration.ofMinutes(5);
+    private static final String WAY_BACK =
+            "If the new primary cannot start, see 'quorummq standby promote' on the old one";
 
-    /** Clients cannot work from the seal until the standby has caught up. */
-    private static final Duration LAG_MAX = Duration.ofSeconds(30);
-
-    private final SiteFiles files;
+    private final SiteStorage files;
     private final SiteClient client;
     private final Consumer<String> progress;
     private final InstantSource wall;
-    private final Poller poller = Poller.SYSTEM;
+    private final Supplier<UUID> newIds;
+    private final Poller poller;
 
     /**
-     * Connects with the certificate of an instance.
+     * Acts for the site of an instance, whose files it only reads.
      *
-     * @param progress is given a line for each step that is complete
+     * @param progress is given a line for each step that is complete, and for each warning
      */
-    public SiteControl(InstanceDirectory home, Consumer<String> progress, InstantSource wall) {
-        files = new SiteFiles(home);
-        client = new SiteClient(files);
+    public SiteControl(
+            SiteStorage files,
+            SiteClient client,
+            Consumer<String> progress,
+            InstantSource wall,
+            Supplier<UUID> newIds) {
+        this.files = files;
+        this.client = client;
         this.progress = progress;
         this.wall = wall;
+        this.newIds = newIds;
+        poller = new Poller(client.scheduler()::nanoTime, client.scheduler()::sleep);
     }
 
     public SiteSurvey survey() {
@@ -68,7 +69,7 @@ public final class SiteControl implements AutoCloseable {
 
     /** Works like {@link #survey} for the nodes of this instance's site. */
     public List<NodeEntry> surveyThisSite() {
-        return SiteSurvey.ask(Site.of(files.cluster()), client).join();
+        return client.join(SiteSurvey.ask(files.site(), client));
     }
 
     /**
@@ -80,31 +81,44 @@ public final class SiteControl implements AutoCloseable {
         var survey = survey();
         if (decided(survey, without).isEmpty()) {
             var nodes = participants(survey, without);
-            var seal = sealOf(survey, nodes);
-            requirePromotable(nodes);
-            if (sealAndAwait(nodes, seal, without)) {
-                prepare(nodes, seal);
+            var begun = begunSeal(survey);
+            if (begun.isEmpty()) {
+                checkBeforeSeal(survey, nodes);
             }
+            var seal = begun.orElseGet(() -> newIds.get().toString());
+            if (sealAndAwait(nodes, seal, without)) {
+                prepare(nodes, seal, survey.newestGeneration());
+            }
+        } else if (survey.local().stream().anyMatch(SiteControl::serves) && !hasPrimary(survey.remote())) {
+            progress.accept(
+                    "This site is the primary already, so nothing was changed. To switch back, run the command on a node of the other site");
+            return;
         }
         awaitServing();
-        var isFollowed = poller.until(
-                STEP_MAX,
-                POLL_PERIOD,
-                () -> survey().remote().stream()
-                        .noneMatch(node -> node.is(status -> status.role().isPromoted())));
+        var isFollowed = poller.until(STEP_MAX, POLL_PERIOD, () -> !hasPrimary(survey().remote()));
         progress.accept(
                 isFollowed
                         ? "The old primary becomes the standby"
                         : "The old primary has not noticed the switchover yet, but stays sealed");
     }
 
+    private static boolean serves(NodeEntry node) {
+        return node.is(status -> status.role() == SiteRole.PRIMARY && status.isReady());
+    }
+
+    private static boolean hasPrimary(List<NodeEntry> nodes) {
+        return nodes.stream().anyMatch(node -> node.is(status -> status.role().isPromoted()));
+    }
+
     /** Returns false if nodes that an earlier attempt had prepared have promoted themselves meanwhile. */
     private boolean sealAndAwait(List<NodeEntry> nodes, String seal, Set<String> without)
             throws IOException, InterruptedException {
         try {
-            seal(false, seal);
+            seal(false, SiteCommand.Seal.of(seal));
             progress.accept("Sealed the primary, which serves no clients now");
             awaitSeal(nodes, seal);
+            requirePromotable(nodes, SiteCommand.Check.PLANNED); // The last entries may have changed the configuration.
+
             progress.accept("The standby has everything that the primary has confirmed");
             return true;
         } catch (IOException e) {
@@ -115,14 +129,19 @@ public final class SiteControl implements AutoCloseable {
         }
     }
 
-    private List<NodeEntry> requirePromotable(List<NodeEntry> nodes) throws IOException, InterruptedException {
+    private List<NodeEntry> requirePromotable(List<NodeEntry> nodes, SiteCommand.Check check)
+            throws IOException, InterruptedException {
         for (var node : nodes) {
-            ask(node, SiteCommand.CHECK, Empty.INSTANCE);
+            ask(node, SiteCommand.CHECK, check);
         }
         return nodes;
     }
 
-    private String sealOf(SiteSurvey survey, List<NodeEntry> nodes) throws IOException {
+    /** Returns the seal of an earlier attempt, and fails if there is no primary to switch over from. */
+    private static Optional<String> begunSeal(SiteSurvey survey) throws IOException {
+        if (survey.isRemoved()) {
+            throw new IOException(StandbyRole.REMOVED);
+        }
         var primaries = survey.remote().stream()
                 .flatMap(node -> node.status().stream())
                 .filter(status -> status.role() == SiteRole.PRIMARY)
@@ -131,44 +150,66 @@ public final class SiteControl implements AutoCloseable {
             throw new IOException("no node of the primary responds" + failures(survey.remote())
                     + "; if it is lost, use 'quorummq standby promote'");
         }
-        var begun = primaries.stream()
-                .map(SiteStatus::seal)
-                .filter(Objects::nonNull)
-                .findAny();
-        for (var node : nodes) {
-            var lag = Duration.ofMillis(
-                    wall.millis() - node.status().orElseThrow().progress().untilMillis());
-            if (begun.isEmpty() && lag.compareTo(LAG_MAX) > 0) {
-                throw new IOException("standby node " + node.node() + " is " + lag.toSeconds() + " s behind; allowed: "
-                        + LAG_MAX.toSeconds() + " s. See 'quorummq standby status'");
-            }
-        }
-        return begun.orElseGet(() -> UUID.randomUUID().toString());
+        return primaries.stream().map(SiteStatus::seal).filter(Objects::nonNull).findAny();
     }
 
-    /** Seals the primary, or with null unseals it, through whichever of its nodes responds. */
-    private void seal(boolean isOnPrimary, @Nullable String id) throws IOException, InterruptedException {
+    private void checkBeforeSeal(SiteSurvey survey, List<NodeEntry> nodes) throws IOException, InterruptedException {
+        requireCaughtUp(nodes);
+        for (var node : nodes) {
+            ask(node, SiteCommand.LONG_CHECK, SiteCommand.Check.WITH_DATA);
+        }
+        var labels = nodes.stream().map(NodeEntry::node).toList();
+        var checked = surveyThisSite();
+        requireCaughtUp(
+                checked.stream().filter(node -> labels.contains(node.node())).toList());
+        if (survey.remote().stream()
+                .anyMatch(node -> node.is(status -> status.details().isEmpty()))) {
+            progress.accept(
+                    "Warning: the primary runs release 0.4.0, which cannot return to its files if this site fails to start");
+        }
+        SiteStatus.servicesOnlyOn(SiteSurvey.statusesOf(survey.remote()), SiteSurvey.statusesOf(checked))
+                .forEach(
+                        service -> progress.accept("Warning: the primary has " + service + ", but this site does not"));
+    }
+
+    private void requireCaughtUp(List<NodeEntry> nodes) throws IOException {
+        for (var node : nodes) {
+            var obstacle = node.status().isEmpty()
+                    ? Optional.of("does not respond")
+                    : node.status().get().excessiveLag(wall.instant());
+            if (obstacle.isPresent()) {
+                throw new IOException(
+                        "standby node " + node.node() + " " + obstacle.get() + ". See 'quorummq standby status'");
+            }
+        }
+    }
+
+    /** Seals or unseals the primary through whichever of its nodes responds. */
+    private void seal(boolean isOnPrimary, SiteCommand.Seal seal) throws IOException, InterruptedException {
         var failure = "a shard has no leader";
         var nodes = new ArrayDeque<NodeEntry>();
-        for (var begun = System.nanoTime(); poller.since(begun).compareTo(STEP_MAX) < 0; poller.sleep(POLL_PERIOD)) {
+        for (var begun = client.scheduler().nanoTime();
+                poller.since(begun).compareTo(STEP_MAX) < 0;
+                poller.sleep(POLL_PERIOD)) {
             if (nodes.isEmpty()) {
                 var survey = survey();
-                requireNotPromoted(isOnPrimary ? survey.remote() : survey.local());
+                if (seal.loss() == null) {
+                    requireNotPromoted(isOnPrimary ? survey.remote() : survey.local());
+                }
                 (isOnPrimary ? survey.local() : survey.remote())
                         .stream()
                                 .filter(node -> node.is(status -> status.role() == SiteRole.PRIMARY))
                                 .forEach(nodes::add);
             }
             try {
-                if (!nodes.isEmpty()
-                        && client.call(nodes.remove().address(), SiteCommand.SEAL, new SiteCommand.Seal(id))) {
+                if (!nodes.isEmpty() && client.call(nodes.remove().address(), SiteCommand.SEAL, seal)) {
                     return;
                 }
             } catch (IOException e) {
                 failure = String.valueOf(e.getMessage());
             }
         }
-        throw new IOException("the primary was not " + (id == null ? "unsealed" : "sealed") + " within "
+        throw new IOException("the primary was not " + (seal.id() == null ? "unsealed" : "sealed") + " within "
                 + STEP_MAX.toSeconds() + " s: " + failure);
     }
 
@@ -176,7 +217,7 @@ public final class SiteControl implements AutoCloseable {
         var waiting = new TreeSet<>(nodes.stream().map(NodeEntry::node).toList());
         for (var node : nodes) {
             // An earlier attempt may have left it frozen.
-            client.call(node.address(), SiteCommand.CANCEL, new SiteCommand.Seal(null));
+            client.call(node.address(), SiteCommand.CANCEL, SiteCommand.Seal.of(null));
         }
         if (!poller.until(STEP_MAX, POLL_PERIOD, () -> {
             surveyThisSite().stream()
@@ -216,21 +257,21 @@ public final class SiteControl implements AutoCloseable {
                         .findAny();
         for (var node : standby) {
             if (node.status().isPresent()) {
-                client.call(node.address(), SiteCommand.CANCEL, new SiteCommand.Seal(seal.orElse(null)));
+                client.call(node.address(), SiteCommand.CANCEL, SiteCommand.Seal.of(seal.orElse(null)));
             } else if (!isForced) {
                 throw new IOException("standby node " + node.node() + " does not respond, and may have been promoted: "
                         + node.failure() + ". If you know that it has not, add --force");
             }
         }
-        seal(isOnPrimary, null);
+        seal(isOnPrimary, SiteCommand.Seal.of(null));
         progress.accept("Canceled the switchover");
     }
 
     private static void requireNotPromoted(List<NodeEntry> standby) throws IOException {
         for (var node : standby) {
             if (node.is(status -> status.role().isPromoted())) {
-                throw new IOException(
-                        "node " + node.node() + " of the standby has been promoted, so it is too late to cancel");
+                throw new IOException("node " + node.node()
+                        + " of the standby has been promoted, so it is too late to cancel. " + WAY_BACK);
             }
         }
     }
@@ -238,10 +279,12 @@ public final class SiteControl implements AutoCloseable {
     /** Returns the time before which a forced promotion would keep every confirmed write. */
     public Instant previewPromotion(Set<String> without) throws IOException {
         var survey = survey();
-        var decided = decidedByForce(survey, without);
+        var resumption = resumption(survey, without);
+        var known = resumption.isPresent() ? resumption : decidedByForce(survey, without);
+        warnAboutPromotion(survey, without);
         return Instant.ofEpochMilli(
-                decided.isPresent()
-                        ? decided.get().untilMillis()
+                known.isPresent()
+                        ? known.get().untilMillis()
                         : participants(survey, without).stream()
                                 .mapToLong(node ->
                                         node.status().orElseThrow().progress().untilMillis())
@@ -252,11 +295,84 @@ public final class SiteControl implements AutoCloseable {
     /** Makes this instance's site the primary with what it has, and returns the time before which that is everything. */
     public Instant promote(Set<String> without) throws IOException, InterruptedException {
         var survey = survey();
-        var decided = decidedByForce(survey, without);
-        var promotion =
-                decided.isPresent() ? decided.get() : prepare(requirePromotable(participants(survey, without)), null);
+        warnAboutPromotion(survey, without);
+        var promotion = force(survey, without);
+        if (promotion.resumes().isPresent()) {
+            seal(
+                    true,
+                    new SiteCommand.Seal(
+                            null, files.state().pairing().getMostSignificantBits() + promotion.generation()));
+        }
         awaitServing();
         return Instant.ofEpochMilli(promotion.untilMillis());
+    }
+
+    /** None of this prevents a promotion, because the standby may be the only copy that is left. */
+    private void warnAboutPromotion(SiteSurvey survey, Set<String> without) throws IOException {
+        for (var status : SiteSurvey.statusesOf(chosen(survey, without))) {
+            if (!status.progress().problem().isEmpty()) {
+                progress.accept("Standby node " + status.node() + ": "
+                        + status.progress().problem());
+            }
+        }
+    }
+
+    private Promotion force(SiteSurvey survey, Set<String> without) throws IOException, InterruptedException {
+        var resumption = resumption(survey, without);
+        if (resumption.isEmpty()) {
+            var decided = decidedByForce(survey, without);
+            return decided.isPresent()
+                    ? decided.get()
+                    : prepare(
+                            requirePromotable(participants(survey, without), SiteCommand.Check.FORCED),
+                            null,
+                            survey.newestGeneration());
+        }
+        var nodes = chosen(survey, without);
+        requirePromotable(
+                nodes.stream()
+                        .filter(node -> node.is(status -> status.role() == SiteRole.STANDBY))
+                        .toList(),
+                SiteCommand.Check.FORCED);
+        ask(nodes.get(0), SiteCommand.RESUME, resumption.get());
+        return resumption.get();
+    }
+
+    /** Plans the return of an old primary to its own files, if none of its nodes has a copy of the new one. */
+    private Optional<Promotion> resumption(SiteSurvey survey, Set<String> without) throws IOException {
+        var nodes = chosen(survey, without);
+        var statuses = SiteSurvey.statusesOf(nodes);
+        var former =
+                statuses.stream().flatMap(status -> status.former().stream()).toList();
+        var canCancel = hasPrimary(nodes)
+                && survey.remote().stream()
+                        .allMatch(node -> node.is(status -> !status.role().isPromoted()));
+        if (former.isEmpty()
+                || canCancel
+                || statuses.stream()
+                        .anyMatch(status -> status.former().isEmpty()
+                                && (status.isReady() || status.role().isPromoted()))) {
+            return Optional.empty();
+        }
+        var newest = Collections.max(
+                former, Comparator.comparingInt(FormerFiles::history).thenComparingInt(FormerFiles::successor));
+        for (var node : nodes) {
+            if (!node.is(status -> status.former()
+                    .filter(kept -> kept.history() == newest.history())
+                    .isPresent())) {
+                throw new IOException("node " + node.node()
+                        + (node.status().isEmpty() ? " does not respond" : " no longer has its files as a primary")
+                        + ": wait for it, or leave it out with --without " + node.node());
+            }
+        }
+        if (nodes.size() <= survey.local().size() / 2) {
+            throw new IOException(
+                    "this site can return to its former files only with a majority of its nodes. Otherwise, read data/"
+                            + newest.directory() + " with 'quorummq backup --offline'");
+        }
+        progress.accept(
+                "This site has no complete copy of the other, so a promotion returns it to the files that it had as the primary");
+        return Optional.of(Promotion.resuming(newest, Math.max(newest.successor(), survey.newestGeneration()) + 1));
     }
 
     /** Works like {@link #decided}, but fails if a switchover has made this site the primary, which has lost nothing. */
@@ -265,7 +381,7 @@ public final class SiteControl implements AutoCloseable {
         if (decided.isPresent()
                 && survey.local().stream().anyMatch(node -> node.is(status -> status.role() == SiteRole.PRIMARY))) {
             if (decided.get().seal() != null) {
-                throw new IOException("this site is the primary; run the command on a node of the standby");
+                throw alreadyPrimary(survey);
             }
             progress.accept("This site has already been promoted");
         }
@@ -274,8 +390,7 @@ public final class SiteControl implements AutoCloseable {
 
     /** Returns whether this site was promoted by force, and a node of the old primary may not know it. */
     public boolean mayHaveRival() {
-        if (files.find()
-                .map(SiteState::promotion)
+        if (Optional.ofNullable(files.state().promotion())
                 .filter(promotion -> promotion.seal() == null)
                 .isEmpty()) {
             return false;
@@ -285,16 +400,10 @@ public final class SiteControl implements AutoCloseable {
 
     /** Returns the promotion of this site that nothing can stop any more, if there is one. */
     private Optional<Promotion> decided(SiteSurvey survey, Set<String> without) throws IOException {
-        var newest = survey.statuses().stream()
-                .mapToInt(SiteStatus::generation)
-                .max()
-                .orElse(0);
+        var newest = survey.newestGeneration();
         for (var node : survey.local()) {
             if (node.is(status -> status.role().isPromoted() && status.generation() == newest)) {
-                return Optional.of(node.status()
-                        .map(SiteStatus::promotion)
-                        .orElseThrow(() ->
-                                new IOException("this site is the primary; run the command on a node of the standby")));
+                return Optional.of(node.status().map(SiteStatus::promotion).orElseThrow(() -> alreadyPrimary(survey)));
             }
         }
         var prepared = survey.local().stream()
@@ -307,30 +416,42 @@ public final class SiteControl implements AutoCloseable {
         return prepared.size() == 1 && without.isEmpty() ? prepared.get(0) : Optional.empty();
     }
 
-    private List<NodeEntry> participants(SiteSurvey survey, Set<String> without) throws IOException {
+    private static IOException alreadyPrimary(SiteSurvey survey) {
+        var isSealed = survey.local().stream().anyMatch(node -> node.is(status -> status.seal() != null));
+        return new IOException("this site is the primary; run the command on a node of the standby"
+                + (isSealed ? ", or unseal this site with 'quorummq standby switchover --cancel'" : ""));
+    }
+
+    private static List<NodeEntry> chosen(SiteSurvey survey, Set<String> without) throws IOException {
         var labels = survey.local().stream().map(NodeEntry::node).toList();
         if (!labels.containsAll(without) || without.containsAll(labels)) {
             throw new IOException("--without names " + String.join(", ", without) + "; allowed: some but not all of "
                     + String.join(", ", labels));
         }
-        var nodes = survey.local().stream()
+        return survey.local().stream()
                 .filter(node -> !without.contains(node.node()))
                 .toList();
-        for (var node : nodes) {
-            if (!node.is(status -> status.isReady() && !status.role().isPromoted())) {
-                throw new IOException("standby node " + node.node()
-                        + (node.status().isEmpty()
-                                ? " does not respond (" + node.failure() + ")"
-                                : " has no complete copy")
-                        + ": wait for it, or leave it out with --without " + node.node());
-            }
+    }
+
+    private List<NodeEntry> participants(SiteSurvey survey, Set<String> without) throws IOException {
+        var nodes = chosen(survey, without);
+        var unfit = nodes.stream()
+                .filter(node ->
+                        !node.is(status -> status.isReady() && !status.role().isPromoted()))
+                .min(Comparator.comparing(node -> node.status().isPresent()));
+        if (unfit.isPresent()) {
+            var node = unfit.get();
+            throw new IOException("standby node " + node.node()
+                    + (node.status().isEmpty() ? " does not respond (" + node.failure() + ")" : " has no complete copy")
+                    + ": wait for it" + (nodes.size() > 1 ? ", or leave it out with --without " + node.node() : ""));
         }
         return nodes;
     }
 
     /** Gives all nodes the union of what they have, and prepares them. */
-    private Promotion prepare(List<NodeEntry> nodes, @Nullable String seal) throws IOException, InterruptedException {
-        var frozen = new HashMap<NodeEntry, SiteCommand.Frozen>();
+    private Promotion prepare(List<NodeEntry> nodes, @Nullable String seal, int newestGeneration)
+            throws IOException, InterruptedException {
+        var frozen = new LinkedHashMap<NodeEntry, SiteCommand.Frozen>();
         for (var node : nodes) {
             frozen.put(node, ask(node, SiteCommand.FREEZE, Empty.INSTANCE));
         }
@@ -358,9 +479,15 @@ public final class SiteControl implements AutoCloseable {
         var generation = frozen.values().stream()
                 .mapToInt(node -> node.status().generation())
                 .reduce(Generation.latestOf(state.indexes()).number(), Math::max);
-        var members = nodes.stream().collect(Collectors.toMap(NodeEntry::node, node -> UUID.randomUUID()));
-        var promotion =
-                new Promotion(generation + 1, members, state.indexes().size(), union.hash(), state.untilMillis(), seal);
+        var members = nodes.stream().collect(Collectors.toMap(NodeEntry::node, node -> newIds.get()));
+        var promotion = new Promotion(
+                Math.max(generation, newestGeneration) + 1,
+                members,
+                state.indexes().size(),
+                union.hash(),
+                state.untilMillis(),
+                seal,
+                Optional.empty());
         for (var node : nodes) {
             ask(node, SiteCommand.PREPARE, promotion);
             progress.accept("Prepared node " + node.node());
@@ -381,20 +508,17 @@ public final class SiteControl implements AutoCloseable {
             return client.call(node.address(), command, request);
         } catch (IOException e) {
             throw new IOException(
-                    "standby node " + node.node() + " cannot be promoted (" + e.getMessage()
-                            + "): repeat the command, if necessary with --without " + node.node(),
+                    "standby node " + node.node() + " cannot be promoted (" + e.getMessage() + "): repeat the command"
+                            + (files.site().nodes().size() > 1 ? ", if necessary with --without " + node.node() : ""),
                     e);
         }
     }
 
     private void awaitServing() throws IOException, InterruptedException {
         if (!poller.until(
-                START_MAX,
-                POLL_PERIOD,
-                () -> surveyThisSite().stream()
-                        .anyMatch(node -> node.is(status -> status.role() == SiteRole.PRIMARY && status.isReady())))) {
+                START_MAX, POLL_PERIOD, () -> surveyThisSite().stream().anyMatch(SiteControl::serves))) {
             throw new IOException("this site does not serve clients after " + START_MAX.toMinutes()
-                    + " minutes: see 'quorummq standby status' and the logs of its nodes");
+                    + " minutes: see 'quorummq standby status' and the logs of its nodes. " + WAY_BACK);
         }
         progress.accept("This site is the primary and serves clients");
     }

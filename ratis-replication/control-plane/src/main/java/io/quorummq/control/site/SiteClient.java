@@ -1,35 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.node.standby;
+package io.quorummq.control.site;
 
 import io.quorummq.control.protocol.JsonCodec;
-import io.quorummq.control.site.SiteCommand;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.ReplicationSettings;
-import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.NotSentException;
+import io.quorummq.replication.peer.PeerClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 
 /** Calls the standby ports of the nodes of both sites. */
-final class SiteClient implements AutoCloseable {
-    private final GrpcPeerClient calls;
+public final class SiteClient implements AutoCloseable {
+    private static final Duration WAIT_MAX = Duration.ofDays(2);
 
-    SiteClient(SiteFiles files) {
-        calls = GrpcPeerClient.forCommandLine(files.state().pairing(), files.tls())
-                .expectingName(SitePairing.CERTIFICATE_NAME);
+    private final PeerClient calls;
+    private final Scheduler scheduler;
+    private final Runnable closer;
+
+    public SiteClient(PeerClient calls, Scheduler scheduler, Runnable closer) {
+        this.calls = calls;
+        this.scheduler = scheduler;
+        this.closer = closer;
+    }
+
+    Scheduler scheduler() {
+        return scheduler;
     }
 
     /** Returns the standby port of the node with the given peer endpoint. */
-    static NodeAddress portOf(NodeAddress peer) {
+    public static NodeAddress portOf(NodeAddress peer) {
         return new NodeAddress(peer.host(), ReplicationSettings.standbyPort(peer.port()));
     }
 
     /** Sends a request to the node with the given peer endpoint. What depends on the future must not block. */
-    <Q, R> CompletableFuture<R> send(NodeAddress node, SiteCommand<Q, R> command, Q request) {
+    public <Q, R> CompletableFuture<R> send(NodeAddress node, SiteCommand<Q, R> command, Q request) {
         return calls.call(portOf(node), command.name(), JsonCodec.bytes(request), command.timeout())
                 .thenApply(command::decode);
     }
@@ -37,14 +49,26 @@ final class SiteClient implements AutoCloseable {
     /** Works like {@link #send}, and waits for the response. */
     <Q, R> R call(NodeAddress node, SiteCommand<Q, R> command, Q request) throws IOException, InterruptedException {
         try {
-            return send(node, command, request).get();
-        } catch (ExecutionException e) {
+            return scheduler.await(send(node, command, request), WAIT_MAX);
+        } catch (ExecutionException | TimeoutException e) {
             throw new IOException(describe(node, e), e);
         }
     }
 
+    /** Waits for calls whose failures have been handled. */
+    <T> T join(CompletableFuture<T> responses) {
+        try {
+            return scheduler.await(responses, WAIT_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CompletionException(e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new CompletionException(e);
+        }
+    }
+
     /** Says why a call has failed. */
-    static String describe(NodeAddress node, Throwable failure) {
+    public static String describe(NodeAddress node, Throwable failure) {
         var cause = FutureFailure.cause(failure);
         if (CauseChain.contains(cause, SSLException.class)) {
             return portOf(node) + " and this node do not accept each other's certificates: it is paired with another"
@@ -55,6 +79,6 @@ final class SiteClient implements AutoCloseable {
 
     @Override
     public void close() {
-        calls.close();
+        closer.run();
     }
 }

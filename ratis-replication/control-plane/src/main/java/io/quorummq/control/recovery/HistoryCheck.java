@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.control.recovery;
+
+import io.quorummq.replication.consensus.CommittedLog;
+import io.quorummq.replication.consensus.RaftStatus;
+import io.quorummq.replication.store.Entry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/** Finds out whether a reader of a shard's log has entries that the shard's leader lacks. */
+final class HistoryCheck {
+    /** A deposed leader lacks entries too, but no majority responds to it for this long afterward. */
+    private static final Duration DEPOSED_MAX = Duration.ofSeconds(3);
+
+    private static final int ENTRIES_WITHOUT_WRITE_MAX = 100;
+
+    private final LongSupplier nanoTicker;
+    private long overtakenTerm = -1;
+    private long overtakenAt;
+
+    HistoryCheck(LongSupplier nanoTicker) {
+        this.nanoTicker = nanoTicker;
+    }
+
+    /**
+     * Returns false also if the log no longer has the reader's last write.
+     *
+     * @param silence how long ago a majority last responded
+     */
+    boolean hasDiverged(long index, long lastWrite, RaftStatus leader, Duration silence, CommittedLog log)
+            throws IOException {
+        if (index > leader.appliedIndex()) {
+            return index > Math.max(leader.committedIndex(), leader.fsyncedIndex())
+                    && overtakenFor(leader.term()).minus(silence).compareTo(DEPOSED_MAX) > 0;
+        }
+        for (var back = 0; lastWrite > 0 && back < ENTRIES_WITHOUT_WRITE_MAX && back <= index; back++) {
+            var entry = log.read(index - back).orElse(null);
+            if (entry == null || entry.clockMillis() == lastWrite) {
+                return false;
+            }
+            // A store drops an entry that was written for an earlier term, so a copy does not have its time.
+            if (entry.clockMillis() > 0
+                    && Entry.decode(entry.data()).term() == entry.position().term()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private synchronized Duration overtakenFor(long term) {
+        var now = nanoTicker.getAsLong();
+        if (overtakenTerm != term) {
+            overtakenTerm = term;
+            overtakenAt = now;
+        }
+        return Duration.ofNanos(now - overtakenAt);
+    }
+}

@@ -1,0 +1,286 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.archive;
+
+import io.quorummq.core.file.FileFailure;
+import io.quorummq.replication.backup.BackupFiles;
+import io.quorummq.replication.backup.BackupMetadata;
+import io.quorummq.replication.backup.ScheduledBackup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Finds the times that the backups and archives of one cluster can restore, and says which data they cannot. */
+public final class RestorePoints {
+    /** The shards of a running cluster are read at slightly different moments. */
+    private static final long SKEW_MILLIS_MAX = 2000;
+
+    private final UUID cluster;
+    private final List<StoredArchive> archives;
+    private final NavigableMap<Path, BackupMetadata> backups;
+    private final Map<Path, Optional<RestorePath>> verified = new HashMap<>();
+    private final Set<String> defects;
+
+    /** Times that can be restored, including both ends. */
+    public record Period(Instant from, Instant until) {}
+
+    /**
+     * The result of reading all files.
+     *
+     * @param problems the files that are missing or damaged, and the data that no period includes
+     */
+    public record Coverage(List<Period> periods, List<String> problems) {}
+
+    RestorePoints(
+            UUID cluster,
+            List<StoredArchive> archives,
+            NavigableMap<Path, BackupMetadata> backups,
+            Collection<String> defects) {
+        this.cluster = cluster;
+        this.archives = archives;
+        this.backups = backups;
+        this.defects = new LinkedHashSet<>(defects);
+    }
+
+    /** Returns whether an archive continues a scheduled backup, which it does not if that is of another history. */
+    public static boolean continues(Path archive, Path backup) throws IOException {
+        var metadata = BackupMetadata.read(backup);
+        return new StoredArchive(archive, metadata.cluster())
+                .extend(startAt(backup, metadata), 0, Long.MAX_VALUE)
+                .isPresent();
+    }
+
+    private static RestorePath startAt(Path backup, BackupMetadata metadata) throws IOException {
+        var started = ScheduledBackup.at(backup).orElseThrow().started();
+        return new RestorePath(
+                Optional.of(backup),
+                List.of(),
+                metadata.indexes(),
+                new BackupFiles(backup).lastWrites(),
+                metadata.taken().toEpochMilli(),
+                started.toEpochMilli());
+    }
+
+    /** Plans the restore of a time, or fails with the nearest times that can be restored. */
+    public PointInTimeRestore at(Instant time) throws IOException {
+        var millis = time.toEpochMilli();
+        var path = bestPath(millis);
+        if (path.isPresent() && path.get().endMillis() >= millis) {
+            return restore(path.get(), millis, List.of());
+        }
+        var next = nextStart(path.orElse(RestorePath.NOTHING), millis);
+        var reason = path.map(found -> Instant.ofEpochMilli(found.endMillis()))
+                .map(end -> next.map(
+                                from -> "there is no consistent state between " + end + " and " + from
+                                        + ", because that time is beyond the retention, a file is missing or a shard was being copied")
+                        .orElse("the restorable data ends at " + end))
+                .orElse("there is no backup from before that time"
+                        + next.map(from -> "; the oldest is from " + from).orElse(""));
+        throw failure(
+                reason,
+                path.map(this::leftOut).orElse(List.of()).stream()
+                        .filter(any -> next.isEmpty())
+                        .toList());
+    }
+
+    /** Plans the restore of the newest consistent state, with a warning for whatever later data it leaves out. */
+    public PointInTimeRestore latest() throws IOException {
+        var path = bestPath(Long.MAX_VALUE)
+                .orElseThrow(() -> failure(
+                        "no backup is intact, and no archive has a copy of all shards", leftOut(RestorePath.NOTHING)));
+        var warnings = new ArrayList<>(leftOut(path));
+        backups.forEach((backup, metadata) -> {
+            if (!isScheduled(backup, metadata) && metadata.taken().toEpochMilli() > path.endMillis()) {
+                warnings.add(backup + " was taken later, at " + metadata.taken()
+                        + ", but is no scheduled backup of this cluster: restore it without --until");
+            }
+        });
+        // The other nodes of the new cluster are given the time, and must get the same files.
+        return restore(
+                bestPath(path.endMillis())
+                        .filter(same -> same.endMillis() >= path.endMillis())
+                        .orElse(path),
+                path.endMillis(),
+                warnings);
+    }
+
+    /** Verifies all files, and lists the periods that they cover. */
+    public Coverage coverage() {
+        var periods = new TreeMap<Long, Long>();
+        var newest = RestorePath.NOTHING;
+        var starts = new ArrayList<RestorePath>();
+        scheduled().keySet().forEach(backup -> intact(backup).ifPresent(starts::add));
+        archives.forEach(archive ->
+                archive.extend(RestorePath.NOTHING, 0, Long.MAX_VALUE).ifPresent(starts::add));
+        for (var start : starts) {
+            var isCovered = periods.headMap(start.fromMillis(), true).values().stream()
+                    .anyMatch(until -> until > start.endMillis());
+            for (var path = isCovered ? null : start;
+                    path != null;
+                    path = step(path, Long.MAX_VALUE).orElse(null)) {
+                periods.merge(path.fromMillis(), path.endMillis(), Math::max);
+                newest = path.endMillis() > newest.endMillis() ? path : newest;
+            }
+        }
+        archives.forEach(
+                archive -> defects.addAll(archive.inspect(0, backedUpIndexes()).defects()));
+        return new Coverage(merged(periods), withDefects(leftOut(newest)));
+    }
+
+    private static List<Period> merged(SortedMap<Long, Long> periods) {
+        var merged = new TreeMap<Long, Long>();
+        periods.forEach((from, until) -> {
+            var last = merged.lastEntry();
+            merged.merge(last != null && from <= last.getValue() + 1 ? last.getKey() : from, until, Math::max);
+        });
+        return merged.entrySet().stream()
+                .map(period ->
+                        new Period(Instant.ofEpochMilli(period.getKey()), Instant.ofEpochMilli(period.getValue())))
+                .toList();
+    }
+
+    /** Other backups are no start for an archive, because they may have skipped a shard. */
+    private NavigableMap<Path, BackupMetadata> scheduled() {
+        var scheduled = new TreeMap<>(backups);
+        scheduled.entrySet().removeIf(backup -> !isScheduled(backup.getKey(), backup.getValue()));
+        return scheduled;
+    }
+
+    private boolean isScheduled(Path backup, BackupMetadata metadata) {
+        return metadata.cluster().equals(cluster) && ScheduledBackup.at(backup).isPresent();
+    }
+
+    private List<Long> backedUpIndexes() {
+        return Optional.ofNullable(scheduled().lastEntry())
+                .map(newest -> newest.getValue().indexes())
+                .orElse(List.of());
+    }
+
+    private Optional<RestorePath> intact(Path backup) {
+        return verified.computeIfAbsent(backup, unverified -> {
+            try {
+                return Optional.of(startAt(backup, new BackupFiles(backup).verify(() -> false)));
+            } catch (IOException e) {
+                defects.add(FileFailure.text(e));
+                return Optional.empty();
+            }
+        });
+    }
+
+    /** Returns the path that comes closest to a time, from the newest intact backup before it or from an archive's own copies. */
+    private Optional<RestorePath> bestPath(long millis) {
+        var best = scheduled().descendingMap().entrySet().stream()
+                .filter(backup -> backup.getValue().taken().toEpochMilli() <= millis)
+                .flatMap(backup -> intact(backup.getKey()).stream())
+                .findFirst()
+                .map(start -> follow(start, millis));
+        for (var archive : archives) {
+            if (best.isEmpty() || best.get().completeMillis() < millis) {
+                var alone = archive.extend(RestorePath.NOTHING, millis, millis).map(start -> follow(start, millis));
+                best = Stream.concat(best.stream(), alone.stream())
+                        .max(Comparator.comparingLong((RestorePath path) -> Math.min(path.endMillis(), millis))
+                                .thenComparingLong(RestorePath::completeMillis));
+            }
+        }
+        return best;
+    }
+
+    private RestorePath follow(RestorePath start, long millis) {
+        var path = start;
+        while (path.completeMillis() < millis) {
+            var next = step(path, millis);
+            if (next.isEmpty()) {
+                break;
+            }
+            path = next.get();
+        }
+        return path;
+    }
+
+    /** Continues with any archive that does so without a gap, or else with the one whose gap ends first. */
+    private Optional<RestorePath> step(RestorePath path, long millis) {
+        var afterGaps = new ArrayList<RestorePath>();
+        for (var archive : archives) {
+            var next = archive.extend(path, millis, millis);
+            if (next.isPresent() && next.get().fromMillis() == path.fromMillis()) {
+                return next;
+            }
+            next.ifPresent(afterGaps::add);
+        }
+        return afterGaps.stream().min(Comparator.comparingLong(RestorePath::fromMillis));
+    }
+
+    private Optional<Instant> nextStart(RestorePath path, long afterMillis) {
+        var resumed = Stream.of(path, RestorePath.NOTHING)
+                .flatMap(start ->
+                        archives.stream().flatMap(archive -> archive.extend(start, 0, Long.MAX_VALUE).stream()))
+                .map(RestorePath::fromMillis);
+        return Stream.concat(
+                        resumed,
+                        scheduled().values().stream()
+                                .map(backup -> backup.taken().toEpochMilli()))
+                .filter(millis -> millis > afterMillis)
+                .min(Comparator.naturalOrder())
+                .map(Instant::ofEpochMilli);
+    }
+
+    /** Describes the data after a path, and records the defects in it. An archive that is being written continues the path. */
+    private List<String> leftOut(RestorePath path) {
+        var notes = new ArrayList<String>();
+        for (var archive : archives) {
+            var tail = archive.inspect(path.completeMillis(), backedUpIndexes());
+            defects.addAll(tail.defects());
+            if (tail.latestMillis() > path.endMillis()
+                    && archive.extend(path, 0, Long.MAX_VALUE).isEmpty()) {
+                notes.add(archive.directory() + " has later data, up to " + Instant.ofEpochMilli(tail.latestMillis())
+                        + ", which is left out, because "
+                        + (tail.defects().isEmpty()
+                                ? "a backup, a segment or the copy of a shard before it is missing or incomplete"
+                                : tail.defects().get(0)));
+            }
+        }
+        return notes;
+    }
+
+    private PointInTimeRestore restore(RestorePath path, long millis, List<String> notes) {
+        var warnings = new ArrayList<>(withDefects(notes));
+        var certain = path.completeMillis() + SKEW_MILLIS_MAX;
+        if (millis > certain) {
+            var silent = IntStream.range(0, path.indexes().size())
+                    .filter(shard -> path.lastWrites().get(shard) <= certain)
+                    .mapToObj(shard -> "shard " + shard)
+                    .collect(Collectors.joining(", "));
+            warnings.add("writes after " + Instant.ofEpochMilli(path.completeMillis()) + " may be missing"
+                    + (silent.isEmpty() ? "" : " from " + silent)
+                    + (path.replays().isEmpty()
+                            ? ", because the backup began then and no archive continues it"
+                            : ", because the archive could not read all shards after that"));
+        }
+        return new PointInTimeRestore(cluster, path, millis, warnings);
+    }
+
+    private List<String> withDefects(List<String> notes) {
+        return Stream.concat(defects.stream(), notes.stream()).toList();
+    }
+
+    private IOException failure(String reason, List<String> notes) {
+        return new IOException(
+                reason + withDefects(notes).stream().map(note -> "; " + note).collect(Collectors.joining())
+                        + ". 'quorummq backup --verify' lists the periods that can be restored");
+    }
+}

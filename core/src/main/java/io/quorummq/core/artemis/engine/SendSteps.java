@@ -73,6 +73,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
         var topicRules = context.part(TopicEngine.class).sendStep();
         var delays = context.part(DelayEngine.class).sendStep();
         var outboxes = context.part(OutboxEngine.class).sendStep();
+        var management = context.part(ManagementEngine.class).sendStep();
 
         // 1. A client's message begins in SessionSendRules, which resolves its address, applies the rate limits and
         // the message policies, and takes out half messages and replies to other shards. Then:
@@ -86,6 +87,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 server.requestIds(), // Restores the requester's own message id in a reply.
                 deletedQueues, // Begins to track the queues of a transaction.
                 trace, // Notes the client.
+                management, // Notes when a management request began.
                 topicRules, // Checks the limits of the queues that subscribe to a topic.
                 context.part(MqttEngine.class).sendStep(), // Protects the queue of MQTT sessions.
                 outboxes); // Notes the sender of a message for another shard.
@@ -128,7 +130,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 Phase.AFTER_SEND,
                 duplicateIds, // Holds the response to a retry until the first message is durable.
                 trace, // Forgets the client.
-                context.part(ManagementEngine.class).sendStep()); // Audits a management request.
+                management); // Audits a management request.
         define(Phase.ON_SEND_FAILURE, producerRules, router, duplicateIds, trace);
     }
 

@@ -30,8 +30,10 @@ import org.apache.activemq.artemis.core.io.SequentialFile;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.PagingManager;
+import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.paging.impl.Page;
+import org.apache.activemq.artemis.core.paging.impl.PageReadWriter;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreFactoryNIO;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreImpl;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -301,6 +303,8 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
                 && getPageLimitBytes() == null
                 && memory.isPageFull(previous.getNumberOfMessages(), previousBytes)) {
             forceAnotherPage();
+        } else if (previousBytes + message.getEncodeSize() + PageReadWriter.SIZE_RECORD > getPageSizeBytes()) {
+            awaitReaders(); // Artemis is about to open the next page.
         }
         super.directWritePage(message, lineUp, isReplicated);
         var page = getCurrentPage();
@@ -311,6 +315,24 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
         var earlier = isNew ? contents.get(page.getPageId() - 2) : null;
         if (earlier != null) {
             earlier.evictUnread();
+        }
+    }
+
+    /** A reader that found the end of the page before the last write would skip that message if it then saw the next page. */
+    @Override
+    public void forceAnotherPage(boolean usesExecutor) throws Exception {
+        awaitReaders();
+        super.forceAnotherPage(usesExecutor);
+    }
+
+    /** Waits for the readers that are looking for their next message, or for its transaction. */
+    void awaitReaders() {
+        var queues = new ArrayList<PageSubscription>();
+        getCursorProvider().forEachSubscription(queues::add);
+        for (var queue : queues) {
+            synchronized (queue) { // Artemis' iterators search under this lock.
+                queue.getId();
+            }
         }
     }
 

@@ -120,7 +120,7 @@ public final class PageTransactionCleaner implements EnginePart {
                     return page;
                 }));
             }
-            return erased.thenRun(pages::awaitReaders);
+            return erased.thenRun(store::awaitReaders);
         });
     }
 

@@ -79,13 +79,4 @@ final class TransactionalPages {
         }
         return transactions;
     }
-
-    /** Waits until every reader that saw a transaction ID before it was erased has also looked up that transaction. */
-    void awaitReaders() {
-        store.getCursorProvider().forEachSubscription(queue -> {
-            synchronized (queue) { // Artemis' iterators read the ID and look it up under this lock.
-                queue.getId();
-            }
-        });
-    }
 }

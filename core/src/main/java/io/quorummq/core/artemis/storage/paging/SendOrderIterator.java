@@ -9,6 +9,7 @@ import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
+import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl.PageCursorInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It stops at a message that {@link HeldPagedMessages} holds. It also corrects a race in Artemis' iterator, which skips the messages of
  * open transactions and returns to them after their commit: a message that it is reading during that commit would overtake them.
+ *
+ * <p>Any thread may ask for more messages while another reads them, as a delivery does when its address has just begun to page.
  */
 public final class SendOrderIterator implements PageIterator {
     private static final Comparator<PagedReference> PAGE_ORDER = Comparator.comparing(
@@ -25,9 +28,12 @@ public final class SendOrderIterator implements PageIterator {
     private final PageIterator cursor;
     private final List<PagedReference> skipped;
     private final HeldPagedMessages sends;
+    private final PageSubscription pages;
+    private volatile @Nullable PagedReference returned;
 
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
-    private SendOrderIterator(PageIterator cursor, HeldPagedMessages sends) {
+    private SendOrderIterator(PageSubscription pages, PageIterator cursor, HeldPagedMessages sends) {
+        this.pages = pages;
         this.cursor = cursor;
         this.skipped = (List<PagedReference>) (Queue<PagedReference>) ArtemisFields.PAGE_ITERATOR_SKIPPED.get(cursor);
         this.sends = sends;
@@ -41,7 +47,7 @@ public final class SendOrderIterator implements PageIterator {
         var cursor = pages.iterator();
         return ArtemisFields.PAGE_ITERATOR.isInstance(cursor)
                         && pages.getPagingStore() instanceof HeldPagedMessages.Source store
-                ? new SendOrderIterator(cursor, store.pagedSends())
+                ? new SendOrderIterator(pages, cursor, store.pagedSends())
                 : cursor;
     }
 
@@ -101,12 +107,14 @@ public final class SendOrderIterator implements PageIterator {
 
     @Override
     public PagedReference next() {
-        return cursor.next();
+        var next = cursor.next();
+        returned = next;
+        return next;
     }
 
     @Override
     public void remove() {
-        cursor.remove();
+        removeLastElement();
     }
 
     @Override
@@ -119,9 +127,15 @@ public final class SendOrderIterator implements PageIterator {
         cursor.repeat();
     }
 
+    /** Artemis would remove the message that it has found last, which the queue would then skip until the engine restarts. */
     @Override
-    public PagedReference removeLastElement() {
-        return cursor.removeLastElement();
+    public @Nullable PagedReference removeLastElement() {
+        var ref = returned;
+        returned = null;
+        if (ref != null && pages.locatePageInfo(ref.getPagedMessage().getPageNumber()) instanceof PageCursorInfo page) {
+            page.remove(ref.getPagedMessage().getMessageNumber());
+        }
+        return ref;
     }
 
     @Override

@@ -187,6 +187,53 @@ class SendOrderTest {
     }
 
     @Test
+    void messageThatAnotherThreadFindsDuringAReadIsNotSkipped() throws Exception {
+        var queue = createQueue(RoutingType.ANYCAST);
+        queue.getPagingStore().startPaging();
+        queue.pause();
+        var session = streaming("CORE").createSession();
+        var producer = session.createProducer(session.createQueue(address));
+        for (var text : List.of("0", "1", "2")) {
+            producer.send(session.createTextMessage(text));
+        }
+        awaitWritten(queue.getPagingStore(), 3);
+
+        try (var reader = SendOrderIterator.open(
+                queue.getPagingStore().getCursorProvider().getSubscription(queue.getID()))) {
+            reader.next();
+            assertThat(CompletableFuture.supplyAsync(reader::hasNext).join()).isTrue();
+            reader.remove();
+        }
+        queue.resume();
+
+        assertThat(receive(consumerOf(queue), 2)).containsExactly("1", "2");
+    }
+
+    @Test
+    void nextPageIsNotOpenedWhileAReaderSearches() throws Exception {
+        var queue = createQueue(RoutingType.ANYCAST);
+        var store = queue.getPagingStore();
+        store.startPaging();
+        queue.pause();
+        var session = streaming("CORE").createSession();
+        var producer = session.createProducer(session.createQueue(address));
+        var page = store.getCurrentWritingPage();
+        var search = store.getCursorProvider().getSubscription(queue.getID());
+
+        synchronized (search) {
+            for (var n = 0; n < 30; n++) {
+                producer.send(session.createTextMessage("x".repeat(20_000)));
+            }
+            patiently().until(() -> isAnyThreadBlockedOn(search) || store.getCurrentWritingPage() > page);
+            assertThat(store.getCurrentWritingPage()).isEqualTo(page);
+        }
+        queue.resume();
+
+        assertThat(receive(consumerOf(queue), 30)).hasSize(30);
+        assertThat(store.getCurrentWritingPage()).isGreaterThan(page);
+    }
+
+    @Test
     void transactionThatPagedToAnotherAddressStaysInOrder() throws Exception {
         var other = createQueue(RoutingType.ANYCAST);
         other.getPagingStore().startPaging();

@@ -32,8 +32,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the leader and one follower under load, and follows the manual with the files of the third node. */
@@ -101,6 +103,7 @@ final class DisasterRecoveryIT {
 
     /** The survivor is made the slower follower by freezing it just before the others die. */
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void anySurvivorHasEveryMessageThatWasConfirmedWithThreeCopies() throws Exception {
         try (var cluster = newCluster()) {
             cluster.setWarmUps(0);

@@ -6,8 +6,10 @@ import io.quorummq.control.layout.PlacementPolicy;
 import io.quorummq.control.membership.LocalNodeIdentity;
 import io.quorummq.control.metadata.LeaderInitializer;
 import io.quorummq.control.outbox.PeerShardTransport;
+import io.quorummq.control.placement.tenant.TenantCreationTimes;
 import io.quorummq.control.recovery.RestorePause;
 import io.quorummq.control.recovery.ShardHistory;
+import io.quorummq.control.recovery.WriteGaps;
 import io.quorummq.control.replica.ManagedReplica;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.ActiveBroker;
@@ -157,6 +159,7 @@ final class ShardReplica implements ManagedReplica {
     /** Creates, but does not start, the broker for a new leadership term. */
     private ActiveBroker broker(LeaderFiles files) throws Exception {
         heap.check(files);
+        WriteGaps.record(files, shard, featureLevel());
         shared.ports().router().update(); // Makes the gateway open its ports, if it has not yet.
         shared.ports().acceptors().requireUsable();
         if (shard.number() == 0) {
@@ -182,6 +185,7 @@ final class ShardReplica implements ManagedReplica {
         broker.serveBehind(shared.ports().gateway(), shard.number());
         shared.transport().connect(broker, shard.number(), files);
         broker.lastLoss(ShardHistory.lastLoss(files, shard.cluster(), featureLevel()));
+        broker.currentTenants(TenantCreationTimes.expectedOn(shard.number(), files, shared.shards()));
         if (RestorePause.appliesTo(files)) {
             broker.pauseAfterRestore();
         }

@@ -2,6 +2,7 @@
 package io.quorummq.cli.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.Runbook;
@@ -133,6 +134,49 @@ final class ShardRecoveryTest {
             queues.forward("there", List.of("restored"));
             assertThat(queues.drain("there", 2)).containsExactly("backed up", "restored");
         }
+    }
+
+    @Test
+    void newTenantCannotReadTheRestoredQueuesOfItsDeletedNamesake() throws Exception {
+        var backup = directory.resolve("backup").toString();
+        try (var cluster = ShardedCluster.started(directory.resolve("cluster"), 3, 2)) {
+            var deleted = createTenant(cluster, "acme");
+            var other = createTenant(cluster, "other");
+            for (var queues : List.of(deleted, other)) {
+                queues.create("orders");
+                queues.send("orders", List.of("private"));
+            }
+            cluster.command("backup", backup);
+            cluster.command("queue", "delete", "orders", "--tenant=acme");
+            cluster.command("credential", "remove", "AKIDacme");
+            cluster.command("tenant", "delete", "acme");
+            var namesake = createTenant(cluster, "acme");
+
+            loseShard(cluster);
+            cluster.command("shard", "recover", "1", "--from-backup", backup, "--yes");
+
+            assertThat(other.drain("orders", 1)).containsExactly("private");
+            try (var client = namesake.client()) {
+                assertThatThrownBy(() -> Queues.receive(client, "orders"))
+                        .hasMessageContaining("tenant acme is disabled");
+            }
+            await().atMost(ShardedCluster.PATIENCE)
+                    .until(() -> cluster.status().warnings().toString().contains("acme"));
+
+            cluster.command("tenant", "create", "acme");
+            cluster.stop("n1", "n2", "n3");
+            cluster.start("n1", "n2", "n3");
+            cluster.command("queue", "delete", "orders", "--tenant=acme");
+            namesake.create("invoices");
+            namesake.send("invoices", List.of("own"));
+            assertThat(namesake.drain("invoices", 1)).containsExactly("own");
+        }
+    }
+
+    private static Queues createTenant(ShardedCluster cluster, String name) {
+        cluster.command("tenant", "create", name, "--shard=1");
+        cluster.command("credential", "add", "AKID" + name, "--secret-key=key", "--tenant=" + name);
+        return new Queues(cluster, "n1", new Credential("AKID" + name, "key"));
     }
 
     private static void loseShard(ShardedCluster cluster) throws IOException {

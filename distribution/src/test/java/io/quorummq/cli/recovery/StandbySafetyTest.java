@@ -16,6 +16,7 @@ import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.node.standby.SiteFiles;
 import io.quorummq.testing.LongGroup;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -182,11 +183,7 @@ final class StandbySafetyTest {
             var home = primary.cluster().home("n1");
             var queues = new Queues(primary.cluster());
             primary.stop("n1");
-            var snapshot = directory.resolve("snapshot");
-            assertThat(new ProcessBuilder("cp", "-a", home.data().toString(), snapshot.toString())
-                            .start()
-                            .waitFor())
-                    .isZero();
+            var snapshot = snapshotOf(home);
             PointInTimeRestoreTest.enableArchive(home, backups);
             primary.start("n1");
             primary.awaitOutput("has a log archive, but the standby", "cluster", "status");
@@ -194,11 +191,7 @@ final class StandbySafetyTest {
             queues.send("orders", Queues.numbered("undone", 20));
             var undone = PointInTimeRestoreTest.moment();
             PointInTimeRestoreTest.awaitArchived(primary.cluster(), undone);
-            try (var control =
-                    new SiteFiles(standby.cluster().home("n1")).control(line -> {}, InstantSource.system())) {
-                await().atMost(ShardedCluster.PATIENCE)
-                        .until(() -> control.previewPromotion(Set.of()).isAfter(undone));
-            }
+            awaitCopied(standby, undone);
             standby.stop("n1");
             primary.stop("n1");
 
@@ -226,6 +219,82 @@ final class StandbySafetyTest {
             assertThat(new Queues(restored).drain("orders", 20 + sendsBeforeContact))
                     .hasSize(20 + sendsBeforeContact)
                     .noneMatch(body -> body.startsWith("undone"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void standbyThatWasAwayUntilTheLogWasPurgedCopiesOnlyTheSameHistory(boolean goesBack) throws Exception {
+        try (var primary = withOrders(1);
+                var standby = following(primary)) {
+            var home = primary.cluster().home("n1");
+            var queues = new Queues(primary.cluster());
+            primary.stop("n1");
+            var snapshot = snapshotOf(home);
+            primary.start("n1");
+            queues.count("orders");
+            queues.send("orders", List.of("copied"));
+            awaitCopied(standby, PointInTimeRestoreTest.moment());
+            standby.stop("n1");
+            primary.stop("n1");
+            if (goesBack) {
+                FileTrees.delete(home.data());
+                Files.move(snapshot, home.data());
+            }
+            purgeLog(primary);
+
+            standby.start("n1");
+
+            if (goesBack) {
+                standby.awaitOutput("gone back in time", "standby", "status");
+            } else {
+                standby.awaitSuccess("standby", "status");
+                awaitCopied(standby, PointInTimeRestoreTest.moment());
+            }
+            primary.stop("n1");
+            standby.command("standby", "promote", "--force");
+            assertThat(new Queues(standby.cluster()).drain("orders", ORDERS.size() + 1))
+                    .endsWith("copied");
+        }
+    }
+
+    /** Starts the site, and writes until its log begins after all entries of the test's earlier steps. */
+    private static void purgeLog(SupervisedSite site) throws IOException {
+        var home = site.cluster().home("n1");
+        new BrokerXmlEditor(home.directory())
+                .replace(
+                        "ReplicationPlugin\">",
+                        "$0<property key='kept-checkpoints' value='0'/>"
+                                + "<property key='retained-log-megabytes' value='0'/>"
+                                + "<property key='checkpoint-log-megabytes' value='1'/>");
+        site.start("n1");
+        var queues = new Queues(site.cluster());
+        queues.count("orders");
+        queues.create("filler");
+        await().atMost(ShardedCluster.PATIENCE).until(() -> {
+            queues.send("filler", Queues.numbered("x".repeat(30_000), 20));
+            try (var files = Files.walk(home.data())) {
+                return files.noneMatch(
+                        file -> file.getFileName().toString().matches("log_(inprogress_)?1?\\d{1,2}(-\\d+)?"));
+            } catch (UncheckedIOException deletedMeanwhile) {
+                return false;
+            }
+        });
+    }
+
+    private Path snapshotOf(InstanceDirectory home) throws Exception {
+        var snapshot = directory.resolve("snapshot");
+        assertThat(new ProcessBuilder("cp", "-a", home.data().toString(), snapshot.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        return snapshot;
+    }
+
+    private static void awaitCopied(SupervisedSite standby, Instant time) {
+        try (var control = new SiteFiles(standby.cluster().home("n1")).control(line -> {}, InstantSource.system())) {
+            await().atMost(ShardedCluster.PATIENCE)
+                    .until(() -> control.previewPromotion(Set.of()).isAfter(time));
         }
     }
 

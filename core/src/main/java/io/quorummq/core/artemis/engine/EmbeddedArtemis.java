@@ -80,12 +80,14 @@ import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.plugin.LoadedPlugin;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.CauseChain;
 import java.net.BindException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
@@ -270,6 +272,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
      */
     public void lastLoss(long id) {
         context.part(SeenEngine.class).lastLoss(id);
+    }
+
+    /** Disables each stored tenant that is older than the given one of its name. Must be called before the engine starts. */
+    public void currentTenants(Map<TenantName, Long> createdMillis) {
+        context.part(TenantEngine.class).currentTenants(createdMillis);
     }
 
     /**

@@ -36,6 +36,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     private final DeferredQueues deferred;
     private final Map<TenantName, TenantUsage> usages = new ConcurrentHashMap<>();
     private volatile boolean isRead;
+    private Map<TenantName, Long> currentTenants = Map.of();
 
     public TenantEngine(
             ActiveMQServer server,
@@ -62,11 +63,18 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         return List.of(census, this);
     }
 
+    /** Sets the creation times of the tenants whose predecessors this shard must not serve. */
+    public void currentTenants(Map<TenantName, Long> createdMillis) {
+        currentTenants = Map.copyOf(createdMillis);
+    }
+
     /** Reads the stored tenants. Must run before the first queue is created, because each queue looks up its tenant. */
     private void read() {
         if (!isRead) {
             isRead = true;
-            records.load().forEach(this::put);
+            records.load(stored -> stored.shards().contains(owners.shard())
+                            && stored.createdMillis() < currentTenants.getOrDefault(stored.name(), 0L))
+                    .forEach(this::put);
         }
     }
 

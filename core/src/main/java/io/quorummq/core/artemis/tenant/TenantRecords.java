@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -55,14 +56,19 @@ public final class TenantRecords {
         this.unreadable = unreadable;
     }
 
-    /** Returns the tenants, with a placeholder for each unreadable one. */
-    List<Tenant> load() {
+    /** Returns the tenants, with a placeholder for each that is unreadable or whose name belongs to a later tenant. */
+    List<Tenant> load(Predicate<Tenant> isReplaced) {
         var tenants = new HashMap<TenantName, Tenant>();
         records.forEach(
                 (key, stored) -> {
                     if (!isTombstone(stored)) {
                         var name = new TenantName(key);
-                        tenants.putIfAbsent(name, read(name, List.of(stored.split(" ", -1))));
+                        var tenant = read(name, List.of(stored.split(" ", -1)));
+                        if (isReplaced.test(tenant)) {
+                            throw new IllegalStateException(
+                                    "the shard was restored with a deleted tenant of the same name: see docs/operations/disaster-recovery.md#after-a-recovery");
+                        }
+                        tenants.putIfAbsent(name, tenant);
                     }
                 },
                 (key, stored) -> {

@@ -4,6 +4,8 @@ package io.quorummq.control.recovery;
 import io.quorummq.replication.consensus.CommittedLog;
 import io.quorummq.replication.consensus.RaftStatus;
 import io.quorummq.replication.store.Entry;
+import io.quorummq.replication.store.Generation;
+import io.quorummq.replication.store.Store;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -24,11 +26,11 @@ final class HistoryCheck {
     }
 
     /**
-     * Returns false also if the log no longer has the reader's last write.
+     * Compares the reader's last write with the log, or else with the {@link WriteGaps}. A recovery of the shard is no divergence.
      *
      * @param silence how long ago a majority last responded
      */
-    boolean hasDiverged(long index, long lastWrite, RaftStatus leader, Duration silence, CommittedLog log)
+    boolean hasDiverged(long index, long lastWrite, RaftStatus leader, Duration silence, CommittedLog log, Store store)
             throws IOException {
         if (index > leader.appliedIndex()) {
             return index > Math.max(leader.committedIndex(), leader.fsyncedIndex())
@@ -36,7 +38,11 @@ final class HistoryCheck {
         }
         for (var back = 0; lastWrite > 0 && back < ENTRIES_WITHOUT_WRITE_MAX && back <= index; back++) {
             var entry = log.read(index - back).orElse(null);
-            if (entry == null || entry.clockMillis() == lastWrite) {
+            if (entry == null) {
+                return Generation.ofIndex(index).equals(Generation.ofIndex(leader.appliedIndex()))
+                        && WriteGaps.include(store, lastWrite);
+            }
+            if (entry.clockMillis() == lastWrite) {
                 return false;
             }
             // A store drops an entry that was written for an earlier term, so a copy does not have its time.

@@ -111,7 +111,7 @@ final class ShardTailService implements PeerService {
         }
         var log = member.committedLog();
         if (request.lastWrite().isPresent()
-                && history.hasDiverged(afterIndex, request.lastWrite().getAsLong(), status, silence, log)) {
+                && history.hasDiverged(afterIndex, request.lastWrite().getAsLong(), status, silence, log, store)) {
             throw new HistoryDivergedException(shard.number());
         }
         if (afterIndex > Math.min(head.index(), status.appliedIndex())) {

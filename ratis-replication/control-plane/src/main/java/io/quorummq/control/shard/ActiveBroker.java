@@ -19,11 +19,13 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.plugin.LoadedPlugin;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,11 @@ public final class ActiveBroker implements ShardEngine {
     /** Works like {@link EmbeddedArtemis#lastLoss}. */
     public void lastLoss(long id) {
         engine.lastLoss(id);
+    }
+
+    /** Works like {@link EmbeddedArtemis#currentTenants}. */
+    public void currentTenants(Map<TenantName, Long> createdMillis) {
+        engine.currentTenants(createdMillis);
     }
 
     /** Works like {@link EmbeddedArtemis#pauseAfterRestore}. */

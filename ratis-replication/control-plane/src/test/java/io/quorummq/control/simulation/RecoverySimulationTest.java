@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs the decisions of disaster recovery through random histories. A failure names the seed that repeats it as the first. */
 @LongGroup.Seeds
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 class RecoverySimulationTest {
     private static final int DEFAULT_HISTORIES = 300;
     private static final int HISTORIES = Integer.getInteger("quorummq.test.simulation.histories", DEFAULT_HISTORIES);

@@ -25,6 +25,7 @@ import io.quorummq.core.tenant.Tenants.TenantStatistics;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Scheduler;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     private final Shards shards;
     private final ReplicatedLayout layout;
+    private final FeatureLevel level;
     private final Credentials credentials;
     private final Scheduler scheduler;
     private final OwnerCommands owners;
@@ -74,6 +76,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
             Shards shards, ReplicatedLayout layout, FeatureLevel level, Credentials credentials, Scheduler scheduler) {
         this.shards = shards;
         this.layout = layout;
+        this.level = level;
         this.credentials = credentials;
         this.scheduler = scheduler;
         this.thread = scheduler.newPool("tenant-placement", 1, WAITING_CHANGES_MAX);
@@ -257,6 +260,20 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
         } catch (ShardUnavailableException | IllegalStateException e) {
             isDue.set(true);
             throw e;
+        } finally {
+            shards.metadata().serving().ifPresent(this::publishCreationTimes);
+        }
+    }
+
+    private void publishCreationTimes(LeaderContext leader) {
+        try {
+            if (level.allows(FeatureLevel.VERIFIED_COPIES)) {
+                TenantCreationTimes.update(
+                        leader.files(),
+                        OwnerCommands.tenants(leader).ownership().records());
+            }
+        } catch (IOException fenced) {
+            LOG.debug("Failed to record the creation times of tenants; the next leader will", fenced);
         }
     }
 

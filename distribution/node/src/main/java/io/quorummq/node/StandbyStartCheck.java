@@ -149,11 +149,14 @@ final class StandbyStartCheck implements StartCheck {
         rest.tcpPort()
                 .ifPresent(port -> requireFree(
                         "the TCP protocol of CMQ", rest.endpoints().get(0).host(), port));
-        var own = ClusterConfiguration.read(home.cluster()).own();
+        var cluster = ClusterConfiguration.read(home.cluster());
+        var own = cluster.own();
         var settings = settings();
         var peerPort = settings.port().orElse(own.port());
-        requireFree(
+        if (!cluster.others().isEmpty()) {
+            requireFree(
                 "the relay", own.host(), settings.relayPort().orElse(ReplicationSettings.defaultRelayPort(peerPort)));
+        }
         for (var shard = 0;
                 shard < Math.max(1, copy.applied().progress().indexes().size());
                 shard++) {

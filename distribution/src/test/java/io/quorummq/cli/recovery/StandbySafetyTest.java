@@ -52,6 +52,8 @@ final class StandbySafetyTest {
                 var standby = following(primary)) {
             assertThat(health(standby, "standby")).isEqualTo(200);
             assertThat(health(standby, "ready")).isEqualTo(503);
+            assertThat(standby.command("standby", "switchover", "--cancel"))
+                    .contains("None was running, and the other site is the primary");
             assertThat(standby.cluster().metrics("n1")).contains("quorummq_standby_ready 1");
 
             try (var busy =
@@ -112,6 +114,9 @@ final class StandbySafetyTest {
                 primary.start("n1");
             }
             primary.awaitOutput("add --force", "standby", "promote");
+            if (hearsOfIt) {
+                assertThat(primary.failure("standby", "switchover", "--cancel")).contains("too late to cancel");
+            }
 
             assertThat(new Runbook(directory, Map.of("queue/n1", "a/n1"))
                             .run("standby.md", "The new primary does not start", 0))
@@ -224,6 +229,7 @@ final class StandbySafetyTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @SuppressWarnings("try") // The socket only occupies its port.
     void standbyThatWasAwayUntilTheLogWasPurgedCopiesOnlyTheSameHistory(boolean goesBack) throws Exception {
         try (var primary = withOrders(1);
                 var standby = following(primary)) {
@@ -252,7 +258,11 @@ final class StandbySafetyTest {
                 awaitCopied(standby, PointInTimeRestoreTest.moment());
             }
             primary.stop("n1");
-            standby.command("standby", "promote", "--force");
+            // A single node does not need its relay port.
+            try (var busy =
+                    new ServerSocket(standby.cluster().port("n1", Port.RELAY), 1, InetAddress.getLoopbackAddress())) {
+                standby.command("standby", "promote", "--force");
+            }
             assertThat(new Queues(standby.cluster()).drain("orders", ORDERS.size() + 1))
                     .endsWith("copied");
         }

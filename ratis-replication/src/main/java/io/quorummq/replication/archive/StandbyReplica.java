@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -223,12 +225,22 @@ public final class StandbyReplica implements Closeable {
         }
     }
 
+    /** Returns the cluster time of the last write in each store, which identifies its history. */
+    public List<Long> lastWrites() {
+        return stores.stream().map(Store::clockMillis).toList();
+    }
+
     /**
      * Returns the applied entries that another standby node lacks. The union of two consistent states is consistent.
      *
-     * @throws IOException if that node is too far behind
+     * @param lastWrites that node's {@link #lastWrites}, or none if it runs release 0.4.0
+     * @throws IOException if that node is too far behind, or has followed another history of the primary
      */
-    public LogBatch entriesAfter(List<Long> other) throws IOException {
+    public LogBatch entriesAfter(List<Long> other, List<Long> lastWrites) throws IOException {
+        if (hasOtherHistory(other, lastWrites)) {
+            throw new IOException("the standby nodes have different histories, because the primary has gone back in time."
+                    + " See 'quorummq standby status', and leave out all nodes of the history that you do not want");
+        }
         var behind = "it is too far behind to catch up";
         var replay = ArchiveReplay.plan(directory, log.cluster(), other)
                 .filter(found ->
@@ -245,6 +257,43 @@ public final class StandbyReplica implements Closeable {
             throw new IOException(behind);
         }
         return new LogBatch(entries, applied.untilMillis(), true, 0, Set.of());
+    }
+
+    private boolean hasOtherHistory(List<Long> other, List<Long> lastWrites) throws IOException {
+        var own = lastWritesAt(other);
+        return IntStream.range(0, Math.min(stores.size(), lastWrites.size())).anyMatch(shard -> {
+            long theirs = lastWrites.get(shard);
+            var store = stores.get(shard);
+            return other.get(shard) > store.applied().index()
+                    ? store.clockMillis() > theirs
+                    : own.getOrDefault(shard, theirs) != theirs;
+        });
+    }
+
+    /** Returns the time of each shard's last write up to the given index, as far as the segments reach back. */
+    private Map<Integer, Long> lastWritesAt(List<Long> indexes) throws IOException {
+        var times = new HashMap<Integer, Long>();
+        for (var segment : ArchiveSegment.in(directory, log.cluster())) {
+            try {
+                segment.read((record, end) -> {
+                    if (record instanceof ShardBase base) {
+                        times.remove(base.shard());
+                        if (base.index() <= ArchivePosition.indexOf(indexes, base.shard())) {
+                            times.put(base.shard(), base.millis());
+                        }
+                    } else if (record instanceof LogBatch batch) {
+                        batch.entries().stream()
+                                .filter(entry -> entry.index() <= ArchivePosition.indexOf(indexes, entry.shard())
+                                        && entry.entry().isWrite())
+                                .forEach(entry -> times.merge(entry.shard(), entry.millis(), Math::max));
+                    }
+                    return true;
+                });
+            } catch (IOException damaged) {
+                times.clear(); // The replay fails if it needs this segment.
+            }
+        }
+        return times;
     }
 
     /** Returns a hash that is equal on two nodes if their stores have the same files. */

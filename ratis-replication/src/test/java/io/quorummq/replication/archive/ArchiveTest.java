@@ -160,14 +160,34 @@ final class ArchiveTest {
             assertThat(one.applied().indexes()).containsExactly(2L, 1L);
 
             one.dropUnapplied();
-            receive(one, other.entriesAfter(one.applied().indexes()));
-            receive(other, one.entriesAfter(other.applied().indexes()));
+            receive(one, lackedBy(one, other));
+            receive(other, lackedBy(other, one));
 
             assertThat(one.hash()).isEqualTo(other.hash());
         }
         try (var reopened = standby("one")) {
             assertThat(reopened.stores()).map(ArchiveTest::letters).containsExactly("c", "c");
         }
+    }
+
+    @Test
+    void standbyNodesOfDifferentHistoriesDoNotCatchUpFromEachOther() throws IOException {
+        consistentLog("before").close();
+        consistentLog("after").close();
+        try (var before = standby("before");
+                var after = standby("after")) {
+            receive(before, tail(100, entry(0, 2, 100, Map.of())));
+            receive(after, tail(300, entry(0, 2, 200, Map.of()), entry(0, 3, 300, Map.of())));
+            assertThatThrownBy(() -> lackedBy(before, after)).hasMessageContaining("different histories");
+
+            receive(before, tail(120, entry(0, 3, 110, Map.of()), entry(0, 4, 120, Map.of())));
+            assertThatThrownBy(() -> lackedBy(before, after)).hasMessageContaining("different histories");
+            assertThatThrownBy(() -> lackedBy(after, before)).hasMessageContaining("different histories");
+        }
+    }
+
+    private static LogBatch lackedBy(StandbyReplica reader, StandbyReplica source) throws IOException {
+        return source.entriesAfter(reader.applied().indexes(), reader.lastWrites());
     }
 
     @Test

@@ -236,7 +236,7 @@ public final class PrimarySite implements NodeService {
             removed = new RemovedStandby(files.removed());
         }
         try {
-            if (removed != null && removed.tell(wall.instant())) {
+            if (removed != null && removed.tell(wall.instant(), tracker.heardEndpoints())) {
                 closeRemoved();
             }
         } catch (IOException e) {

@@ -321,8 +321,13 @@ public final class StandbyFollower implements StandbyCopy, AutoCloseable {
         }
 
         @Override
-        public byte[] entriesAfter(List<Long> indexes) throws IOException {
-            return open.entriesAfter(indexes).encode();
+        public List<Long> lastWrites() {
+            return open.lastWrites();
+        }
+
+        @Override
+        public byte[] entriesAfter(List<Long> indexes, List<Long> lastWrites) throws IOException {
+            return open.entriesAfter(indexes, lastWrites).encode();
         }
 
         @Override

@@ -7,12 +7,14 @@ import io.quorummq.control.site.Site;
 import io.quorummq.control.site.SiteStatus;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.replication.peer.NodeAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -43,6 +45,13 @@ final class StandbyLagTracker {
 
     void heardSibling(SiteStatus primary) {
         primaries.put(primary.node(), primary);
+    }
+
+    List<NodeAddress> heardEndpoints() {
+        return reports.values().stream()
+                .map(report -> report.status().site().nodes().get(report.status().node()))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private boolean isFresh(Report report) {

@@ -60,7 +60,7 @@ final class LeadershipTransfer {
     }
 
     /**
-     * A node reads its role before its state. If it steps down in between, it appears to be serving, so only two such
+     * A node of release 0.4.0 that steps down while it writes its status appears to be serving, so only two such
      * responses in a row count.
      */
     private CompletableFuture<LeadershipTransferResponse> awaitServing(

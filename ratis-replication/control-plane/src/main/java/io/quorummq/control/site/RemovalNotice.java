@@ -22,6 +22,11 @@ public final class RemovalNotice {
         sentAt = client.scheduler().nanoTime() - PERIOD.toNanos();
     }
 
+    /** Gives up on an endpoint that now belongs to another standby, which would reject the notice. */
+    public void skip(NodeAddress replaced) {
+        uninformed.remove(replaced);
+    }
+
     /** Repeats the notice if that is due, and returns whether all nodes have it. Does not block. */
     public boolean deliver() {
         var now = client.scheduler().nanoTime();

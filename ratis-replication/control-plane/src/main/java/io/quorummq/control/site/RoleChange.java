@@ -4,12 +4,15 @@ package io.quorummq.control.site;
 import io.quorummq.core.Audit;
 import java.io.IOException;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives a stopped node the files of its next role. Each change begins with a durable record in the {@link SiteState}, and is
  * repeated after a crash.
  */
 public final class RoleChange {
+    private static final Logger LOG = LoggerFactory.getLogger(RoleChange.class);
     private static final int UNKNOWN_HISTORY = -1;
 
     private RoleChange() {}
@@ -29,6 +32,7 @@ public final class RoleChange {
                 files.takeBack(state.former().orElseThrow());
             } else {
                 files.promote(promotion);
+                state.former().filter(files::has).ifPresent(RoleChange::reportKept);
             }
             files.update(now -> SiteState.of(now.pairing(), now.other(), SiteRole.PRIMARY, now.generation())
                     .withRole(SiteRole.PRIMARY, promotion));
@@ -39,5 +43,12 @@ public final class RoleChange {
             files.update(now -> now.withRole(SiteRole.STANDBY, now.promotion()).withSeal(null));
         }
         return files.state().role() != SiteRole.PRIMARY;
+    }
+
+    /** Logs that the former files of a node are left to the operator. */
+    static void reportKept(FormerFiles former) {
+        LOG.warn(
+                "Keeping data/{}, which may hold messages that the new primary lacks. Read it with 'quorummq backup --offline', or delete it",
+                former.directory());
     }
 }

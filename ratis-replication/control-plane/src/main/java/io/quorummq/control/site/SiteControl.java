@@ -255,6 +255,11 @@ public final class SiteControl implements AutoCloseable {
                         .map(SiteStatus::seal)
                         .filter(Objects::nonNull)
                         .findAny();
+        if (!isOnPrimary
+                && seal.isEmpty()
+                && standby.stream().anyMatch(node -> node.is(status -> status.former().isPresent()))) {
+            throw new IOException("the other site has replaced this one, so it is too late to cancel. " + WAY_BACK);
+        }
         for (var node : standby) {
             if (node.status().isPresent()) {
                 client.call(node.address(), SiteCommand.CANCEL, SiteCommand.Seal.of(seal.orElse(null)));
@@ -265,6 +270,9 @@ public final class SiteControl implements AutoCloseable {
         }
         seal(isOnPrimary, SiteCommand.Seal.of(null));
         progress.accept("Canceled the switchover");
+        if (seal.isEmpty()) {
+            progress.accept("None was running, and " + (isOnPrimary ? "this" : "the other") + " site is the primary");
+        }
     }
 
     private static void requireNotPromoted(List<NodeEntry> standby) throws IOException {

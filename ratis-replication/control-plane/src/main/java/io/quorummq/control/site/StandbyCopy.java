@@ -23,8 +23,11 @@ public interface StandbyCopy {
         /** Returns a hash that is equal on two nodes if they have the same files. */
         String hash();
 
-        /** Returns the encoded entries that a copy with the given indexes lacks. */
-        byte[] entriesAfter(List<Long> indexes) throws IOException;
+        /** Returns the cluster time of the last write in each shard. */
+        List<Long> lastWrites();
+
+        /** Returns the encoded entries that another copy lacks, and fails if that copy is of another history. */
+        byte[] entriesAfter(List<Long> indexes, List<Long> lastWrites) throws IOException;
 
         void append(byte[] entries) throws IOException;
 

@@ -54,7 +54,7 @@ public final class StandbyRole {
                 SiteCommand.FREEZE.handledBy(request -> copy.frozen(this::freeze)),
                 SiteCommand.CATCH_UP.handledBy(request -> copy.frozen(replica -> catchUp(replica, request.node()))),
                 SiteCommand.APPLIED.handledBy(
-                        request -> copy.frozen(replica -> replica.entriesAfter(request.indexes()))),
+                        request -> copy.frozen(replica -> replica.entriesAfter(request.indexes(), request.lastWrites()))),
                 SiteCommand.PREPARE.handledBy(promotion -> copy.frozen(replica -> prepare(replica, promotion))),
                 SiteCommand.CANCEL.handledBy(this::cancel),
                 SiteCommand.RESUME.handledBy(this::resume),
@@ -130,7 +130,7 @@ public final class StandbyRole {
                 self,
                 ReplicatedFeatureLevel.OWN,
                 copy.applied().progress().indexes(),
-                List.of());
+                replica.lastWrites());
         replica.append(client.call(Objects.requireNonNull(site.nodes().get(node), node), SiteCommand.APPLIED, request));
         return freeze(replica);
     }
@@ -269,9 +269,7 @@ public final class StandbyRole {
             files.delete(former);
             LOG.info("Deleted data/{}, because this node has a verified copy of the new primary", former.directory());
         } else if (files.has(former)) {
-            LOG.warn(
-                    "Keeping data/{}, which may hold messages that the new primary lacks. Read it with 'quorummq backup --offline', or delete it",
-                    former.directory());
+            RoleChange.reportKept(former);
         }
         files.update(state -> state.withFormer(null));
     }

@@ -96,7 +96,12 @@ final class SimulatedCopy implements StandbyCopy, StandbyCopy.Frozen {
     }
 
     @Override
-    public byte[] entriesAfter(List<Long> indexes) throws IOException {
+    public List<Long> lastWrites() {
+        return List.of();
+    }
+
+    @Override
+    public byte[] entriesAfter(List<Long> indexes, List<Long> lastWrites) throws IOException {
         if (Generation.latestOf(indexes).number() != complete().cluster.generation) {
             throw new IOException("it is too far behind to catch up");
         }

@@ -176,7 +176,7 @@ final class ShardReplica implements ManagedReplica {
                         files,
                         shard.id().groupId(),
                         node.home().data(),
-                        ShardHistory.firstStorageId(files, shard, node.wall().instant())),
+                        new ShardHistory(shared.shards(), featureLevel()).firstStorageId(files, shard, node.wall().instant())),
                 shared.metadata().credentials(),
                 shard.queueClock(),
                 node.random(),

@@ -108,13 +108,14 @@ public final class BackupCommand implements Runnable {
                 end = period.until();
                 out.println("  restorable  " + period.from() + (end.equals(period.from()) ? "" : " to " + end));
             }
+            coverage.remarks().forEach(remark -> out.println("  note: " + Terminal.printable(remark)));
             problems.addAll(coverage.problems());
         }
         problems.forEach(problem -> out.println("Problem: " + Terminal.printable(problem)));
         if (!problems.isEmpty()) {
             throw new IOException(root + " has files that are missing or damaged");
         }
-        out.println("The scheduled backups and the archives in " + root + " are intact");
+        out.println("The backups and the archives in " + root + " are intact");
     }
 
     private void write(Path target) {

@@ -158,22 +158,33 @@ final class PointInTimeRestoreTest {
     void restoredClustersReuseNoMessageId() throws Exception {
         var backup = directory.resolve("backup").toString();
         var ids = new ArrayList<String>();
+        var onAddedShards = new ArrayList<String>();
         try (var cluster = ShardedCluster.started(directory.resolve("old"), 1, 1)) {
             new Queues(cluster).create("orders");
             cluster.command("backup", backup);
             cluster.stop("n1");
             cluster.start("n1");
             ids.addAll(new Queues(cluster).send("orders", Queues.numbered("lost", 5)));
+            onAddedShards.addAll(sendOnNewShard(cluster));
         }
         for (var name : List.of("first", "second")) {
             try (var restored = new ShardedCluster(directory.resolve(name), 1, 1)) {
                 restored.commandOn("n1", "restore", backup);
                 restored.start("n1");
                 ids.addAll(new Queues(restored).send("orders", Queues.numbered(name, 5)));
+                onAddedShards.addAll(sendOnNewShard(restored));
             }
         }
 
         assertThat(ids).map(Long::valueOf).doesNotHaveDuplicates().isSorted();
+        assertThat(onAddedShards).map(Long::valueOf).doesNotHaveDuplicates().isSorted();
+    }
+
+    private static List<String> sendOnNewShard(ShardedCluster cluster) {
+        cluster.command("shard", "add");
+        var queues = ShardRecoveryTest.createTenant(cluster, "acme");
+        queues.create("orders");
+        return queues.send("orders", Queues.numbered("added", 5));
     }
 
     private ShardedCluster archiving(Path backups) throws IOException {

@@ -173,7 +173,7 @@ final class ShardRecoveryTest {
         }
     }
 
-    private static Queues createTenant(ShardedCluster cluster, String name) {
+    static Queues createTenant(ShardedCluster cluster, String name) {
         cluster.command("tenant", "create", name, "--shard=1");
         cluster.command("credential", "add", "AKID" + name, "--secret-key=key", "--tenant=" + name);
         return new Queues(cluster, "n1", new Credential("AKID" + name, "key"));

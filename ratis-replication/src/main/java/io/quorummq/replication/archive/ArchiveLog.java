@@ -93,7 +93,11 @@ public final class ArchiveLog implements Closeable {
 
     /** Returns whether a directory holds an archive whose source has not gone back in time. */
     public static boolean canContinue(Path directory, UUID cluster) throws IOException {
-        return !ArchiveSegment.in(directory, cluster).isEmpty() && !Files.exists(directory.resolve(DIVERGED));
+        return !ArchiveSegment.in(directory, cluster).isEmpty() && !hasDiverged(directory);
+    }
+
+    static boolean hasDiverged(Path directory) {
+        return Files.exists(directory.resolve(DIVERGED));
     }
 
     /** Fails if the source has gone back in time. That is remembered, because the source can purge the evidence. */

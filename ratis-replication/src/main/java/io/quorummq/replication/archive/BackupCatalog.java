@@ -24,17 +24,21 @@ public final class BackupCatalog {
     private final NavigableMap<Path, BackupMetadata> backups = new TreeMap<>();
     private final Map<Path, String> unreadable = new TreeMap<>();
     private final Optional<UUID> named;
+    private final Path directory;
 
-    /** Reads the directory of the scheduled backups, or that around an archive, which then selects its cluster. */
+    /** Reads the directory of the scheduled backups, or that around an archive, which then is the only one that is used. */
     public BackupCatalog(Path directory) throws IOException {
+        this.directory = directory.normalize();
         named = StoredArchive.clusterOf(directory);
         try (var entries = Files.newDirectoryStream(
                 named.isPresent() ? directory.resolve("..").normalize() : directory, Files::isDirectory)) {
             for (var entry : entries) {
                 var name = String.valueOf(entry.getFileName());
                 try {
-                    if (entry.equals(directory.normalize()) || name.startsWith(ARCHIVE_PREFIX)) {
-                        StoredArchive.clusterOf(entry).ifPresent(cluster -> archives.put(entry, cluster));
+                    if (entry.equals(this.directory) || name.startsWith(ARCHIVE_PREFIX)) {
+                        archives.put(
+                                entry,
+                                StoredArchive.clusterOf(entry).orElseThrow(() -> new IOException("it has no segments")));
                     } else if (!name.endsWith(ScheduledBackup.PARTIAL)
                             && (isScheduled(entry) || Files.exists(entry.resolve(BackupMetadata.FILE)))) {
                         backups.put(entry, BackupMetadata.read(entry));
@@ -79,12 +83,36 @@ public final class BackupCatalog {
     }
 
     public RestorePoints of(UUID cluster) throws IOException {
+        if (named.isPresent()) {
+            return ofNamedArchive(cluster);
+        }
         var own = new ArrayList<StoredArchive>();
-        for (var archive : archives.entrySet()) {
-            if (archive.getValue().equals(cluster)) {
-                own.add(new StoredArchive(archive.getKey(), cluster));
+        var remarks = new ArrayList<String>();
+        for (var path : archivesOf(cluster)) {
+            var archive = new StoredArchive(path, cluster);
+            own.add(archive);
+            if (ArchiveLog.hasDiverged(path)) {
+                remarks.add(path + " has writes up to " + archive.end()
+                        + " that the cluster lost when it went back in time. To restore them, name that archive");
             }
         }
-        return new RestorePoints(cluster, own, backups, unreadable.values());
+        return new RestorePoints(cluster, own, backups, unreadable.values(), remarks);
+    }
+
+    /** A backup from after the archive's end may be of another history. */
+    private RestorePoints ofNamedArchive(UUID cluster) throws IOException {
+        var archive = new StoredArchive(directory, cluster);
+        var end = archive.end();
+        var earlier = new TreeMap<>(backups);
+        var hasMore = earlier.values().removeIf(backup -> backup.cluster().equals(cluster) && backup.taken().isAfter(end));
+        var remarks = hasMore || archivesOf(cluster).size() > 1
+                ? List.of("only " + directory + " and the backups before its end are used. Its parent directory has other"
+                        + " archives or later backups of this cluster")
+                : List.<String>of();
+        return new RestorePoints(cluster, List.of(archive), earlier, unreadable.values(), remarks);
+    }
+
+    private List<Path> archivesOf(UUID cluster) {
+        return archives.keySet().stream().filter(path -> cluster.equals(archives.get(path))).toList();
     }
 }

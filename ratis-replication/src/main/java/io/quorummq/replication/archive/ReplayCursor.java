@@ -43,13 +43,16 @@ final class ReplayCursor {
 
     /** Returns whether a record is of another history, because it was written later than a state that has its index. */
     boolean isContradictedBy(ArchiveRecord record, long stateMillis) {
-        var latest = Math.max(stateMillis, latestMillis());
         if (record instanceof ShardBase base) {
-            return base.index() <= indexOf(base.shard()) && base.millis() > latest;
+            var last = ArchivePosition.indexOf(lastWrites, base.shard());
+            return base.index() <= indexOf(base.shard()) && base.millis() > (last > 0 ? last : stateMillis);
         }
+        // A store does not have the time of an entry that it has dropped.
         return record instanceof LogBatch batch
                 && batch.entries().stream()
-                        .anyMatch(entry -> entry.index() <= indexOf(entry.shard()) && entry.millis() > latest);
+                        .anyMatch(entry -> entry.index() <= indexOf(entry.shard())
+                                && entry.millis()
+                                        > Math.max(stateMillis, ArchivePosition.indexOf(lastWrites, entry.shard())));
     }
 
     /** Returns whether the archive is consistent here, and the state lacks nothing before this point. */

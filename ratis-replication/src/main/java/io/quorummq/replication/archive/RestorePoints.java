@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,6 +36,7 @@ public final class RestorePoints {
     private final NavigableMap<Path, BackupMetadata> backups;
     private final Map<Path, Optional<RestorePath>> verified = new HashMap<>();
     private final Set<String> defects;
+    private final List<String> remarks;
 
     /** Times that can be restored, including both ends. */
     public record Period(Instant from, Instant until) {}
@@ -43,14 +45,17 @@ public final class RestorePoints {
      * The result of reading all files.
      *
      * @param problems the files that are missing or damaged, and the data that no period includes
+     * @param remarks the intact data that a restore of the latest state does not use
      */
-    public record Coverage(List<Period> periods, List<String> problems) {}
+    public record Coverage(List<Period> periods, List<String> problems, List<String> remarks) {}
 
     RestorePoints(
             UUID cluster,
             List<StoredArchive> archives,
             NavigableMap<Path, BackupMetadata> backups,
-            Collection<String> defects) {
+            Collection<String> defects,
+            List<String> remarks) {
+        this.remarks = remarks;
         this.cluster = cluster;
         this.archives = archives;
         this.backups = backups;
@@ -104,6 +109,7 @@ public final class RestorePoints {
                 .orElseThrow(() -> failure(
                         "no backup is intact, and no archive has a copy of all shards", leftOut(RestorePath.NOTHING)));
         var warnings = new ArrayList<>(leftOut(path));
+        warnings.addAll(remarks);
         backups.forEach((backup, metadata) -> {
             if (!isScheduled(backup, metadata) && metadata.taken().toEpochMilli() > path.endMillis()) {
                 warnings.add(backup + " was taken later, at " + metadata.taken()
@@ -139,7 +145,16 @@ public final class RestorePoints {
         }
         archives.forEach(
                 archive -> defects.addAll(archive.inspect(0, backedUpIndexes()).defects()));
-        return new Coverage(merged(periods), withDefects(leftOut(newest)));
+        backups.keySet().stream().filter(backup -> ScheduledBackup.at(backup).isEmpty()).forEach(this::verifyManual);
+        return new Coverage(merged(periods), withDefects(leftOut(newest)), remarks);
+    }
+
+    private void verifyManual(Path backup) {
+        try {
+            var unused = new BackupFiles(backup).verify(() -> false);
+        } catch (IOException e) {
+            defects.add(FileFailure.text(e));
+        }
     }
 
     private static List<Period> merged(SortedMap<Long, Long> periods) {
@@ -172,7 +187,7 @@ public final class RestorePoints {
     }
 
     private Optional<RestorePath> intact(Path backup) {
-        return verified.computeIfAbsent(backup, unverified -> {
+        return verified.computeIfAbsent(backup, same -> {
             try {
                 return Optional.of(startAt(backup, new BackupFiles(backup).verify(() -> false)));
             } catch (IOException e) {
@@ -182,22 +197,46 @@ public final class RestorePoints {
         });
     }
 
-    /** Returns the path that comes closest to a time, from the newest intact backup before it or from an archive's own copies. */
+    /** Returns the path that comes closest to a time, from an intact backup before it or from an archive's own copies. */
     private Optional<RestorePath> bestPath(long millis) {
-        var best = scheduled().descendingMap().entrySet().stream()
+        var closeness = Comparator.comparingLong((RestorePath path) -> Math.min(path.endMillis(), millis))
+                .thenComparingLong(RestorePath::completeMillis);
+        var earlier = scheduled().descendingMap().entrySet().stream()
                 .filter(backup -> backup.getValue().taken().toEpochMilli() <= millis)
-                .flatMap(backup -> intact(backup.getKey()).stream())
-                .findFirst()
-                .map(start -> follow(start, millis));
+                .map(Map.Entry::getKey)
+                .iterator();
+        Optional<RestorePath> best = Optional.empty();
+        while (best.isEmpty() && earlier.hasNext()) {
+            best = intact(earlier.next()).map(start -> follow(start, millis));
+        }
         for (var archive : archives) {
             if (best.isEmpty() || best.get().completeMillis() < millis) {
                 var alone = archive.extend(RestorePath.NOTHING, millis, millis).map(start -> follow(start, millis));
-                best = Stream.concat(best.stream(), alone.stream())
-                        .max(Comparator.comparingLong((RestorePath path) -> Math.min(path.endMillis(), millis))
-                                .thenComparingLong(RestorePath::completeMillis));
+                best = Stream.concat(best.stream(), alone.stream()).max(closeness);
             }
         }
+        // The newest backup may be of a history that the cluster has left.
+        while (earlier.hasNext() && best.filter(path -> fallsShort(path, millis)).isPresent()) {
+            var backup = earlier.next();
+            var known = best.get();
+            best = unverified(backup)
+                    .map(start -> follow(start, millis))
+                    .filter(path -> closeness.compare(path, known) > 0 && intact(backup).isPresent())
+                    .or(() -> Optional.of(known));
+        }
         return best;
+    }
+
+    private boolean fallsShort(RestorePath path, long millis) {
+        return path.endMillis() < millis && !leftOut(path).isEmpty();
+    }
+
+    private Optional<RestorePath> unverified(Path backup) {
+        try {
+            return Optional.of(startAt(backup, Objects.requireNonNull(backups.get(backup))));
+        } catch (IOException damaged) {
+            return intact(backup);
+        }
     }
 
     private RestorePath follow(RestorePath start, long millis) {

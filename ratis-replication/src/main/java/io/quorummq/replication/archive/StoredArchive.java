@@ -5,6 +5,7 @@ import io.quorummq.core.file.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,6 +62,11 @@ final class StoredArchive {
 
     Path directory() {
         return directory;
+    }
+
+    /** Returns the latest time that an intact record names. */
+    Instant end() {
+        return Instant.ofEpochMilli(inspect(Long.MAX_VALUE, List.of()).latestMillis());
     }
 
     /**

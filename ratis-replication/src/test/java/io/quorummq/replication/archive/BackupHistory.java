@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.archive;
 
+import io.quorummq.core.file.FileTrees;
 import io.quorummq.replication.backup.BackupFiles;
 import io.quorummq.replication.backup.OfflineBackup;
 import io.quorummq.replication.backup.ScheduledBackup;
@@ -16,6 +17,7 @@ import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;
+import io.quorummq.replication.store.StoredBackup;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +45,7 @@ import java.util.stream.Stream;
 final class BackupHistory {
     static final FileName TEXT = new FileName("text");
 
-    private static final UUID CLUSTER = new UUID(7, 7);
+    static final UUID CLUSTER = new UUID(7, 7);
     private static final int STEPS = 14;
 
     /** The log of each shard in each state. An entry is the number of the state that wrote it. */
@@ -146,16 +148,35 @@ final class BackupHistory {
     }
 
     private Path backUp() throws IOException {
-        var time = Instant.ofEpochMilli(millisOf(now()));
+        var path = backUp(root, now(), states.get(now()));
+        links.add(new Link(List.of(), now(), Map.of(path, Long.MAX_VALUE)));
+        return path;
+    }
+
+    static Path backUp(Path root, int state, List<List<Integer>> logs) throws IOException {
+        var time = Instant.ofEpochMilli(millisOf(state));
         var path = root.resolve(ScheduledBackup.TIME.format(time) + "-n1" + ScheduledBackup.suffixOf(CLUSTER));
         try (var backup = new OfflineBackup(path)) {
-            for (var log : states.get(now())) {
+            for (var log : logs) {
                 backup.add(new Origin(log));
             }
             backup.finish(CLUSTER, time);
         }
-        links.add(new Link(List.of(), now(), Map.of(path, Long.MAX_VALUE)));
         return path;
+    }
+
+    /** Restores into a temporary directory, and returns the text of each shard. */
+    static List<String> restore(PointInTimeRestore planned, Path target) throws IOException {
+        var count =
+                planned.into(shard -> target.resolve("shard-" + shard)).shards().size();
+        var texts = new ArrayList<String>();
+        while (texts.size() < count) {
+            try (var stored = StoredBackup.open(LocalDisk.forReading(target.resolve("shard-" + texts.size())))) {
+                texts.add(stored.text(TEXT).orElseThrow());
+            }
+        }
+        FileTrees.delete(target);
+        return texts;
     }
 
     /** Returns the text that each shard has in a state. */
@@ -167,7 +188,7 @@ final class BackupHistory {
                 .toList();
     }
 
-    private static CommittedEntry entry(List<Integer> log, int place) {
+    static CommittedEntry entry(List<Integer> log, int place) {
         var write = new FileOperation.Write(
                 FileId.FIRST, place, ByteBuffer.wrap(new byte[] {(byte) ('a' + log.get(place))}));
         List<FileOperation> operations =
@@ -177,7 +198,8 @@ final class BackupHistory {
                 new Entry(1, place + 1L, millisOf(log.get(place)), operations).encode());
     }
 
-    private record Origin(List<Integer> log) implements ShardOrigin {
+    /** A shard whose entries were written in these states. */
+    record Origin(List<Integer> log) implements ShardOrigin {
         @Override
         public LogPosition position() {
             return new LogPosition(1, log.size());

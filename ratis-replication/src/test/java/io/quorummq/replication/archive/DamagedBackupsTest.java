@@ -151,16 +151,6 @@ final class DamagedBackupsTest {
     }
 
     private List<String> restore(PointInTimeRestore planned) throws IOException {
-        var target = directory.resolve("restored");
-        var count =
-                planned.into(shard -> target.resolve("shard-" + shard)).shards().size();
-        var texts = new ArrayList<String>();
-        while (texts.size() < count) {
-            try (var stored = StoredBackup.open(LocalDisk.forReading(target.resolve("shard-" + texts.size())))) {
-                texts.add(stored.text(BackupHistory.TEXT).orElseThrow());
-            }
-        }
-        FileTrees.delete(target);
-        return texts;
+        return BackupHistory.restore(planned, directory.resolve("restored"));
     }
 }

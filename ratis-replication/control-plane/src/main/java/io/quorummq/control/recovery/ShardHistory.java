@@ -58,8 +58,9 @@ public record ShardHistory(Shards shards, FeatureLevel level) implements NodeSer
     }
 
     /** Returns the lowest ID that an engine may use. The first leader of each history after the original one chooses it. */
-    public static long firstStorageId(LeaderFiles files, Shard shard, Instant now) throws IOException {
-        var generation = Generation.ofIndex(files.appliedIndex());
+    public long firstStorageId(LeaderFiles files, Shard shard, Instant now) throws IOException {
+        // A shard that is added after a restore may have had a namesake in the lost history.
+        var generation = Generation.latestOf(List.of(files.appliedIndex(), metadataIndex()));
         if (generation.equals(Generation.FIRST)) {
             return 0;
         }
@@ -69,8 +70,19 @@ public record ShardHistory(Shards shards, FeatureLevel level) implements NodeSer
             return stored.get().getLong();
         }
         var first = ShardIds.above(generation.storageIdFloor(now), shard.number());
-        write(files, FIRST_ID, history, first);
+        if (level.allows(FeatureLevel.VERIFIED_COPIES)) {
+            write(files, FIRST_ID, history, first);
+        }
         return first;
+    }
+
+    private long metadataIndex() {
+        try {
+            return shards.metadata().state().store().applied().index();
+        } catch (IllegalStateException closed) {
+            LOG.debug("Cannot read the generation of shard 0, whose replica is being replaced", closed);
+            return 0;
+        }
     }
 
     private static long idOf(LeaderFiles files, UUID cluster) {

@@ -260,40 +260,41 @@ public final class StandbyReplica implements Closeable {
     }
 
     private boolean hasOtherHistory(List<Long> other, List<Long> lastWrites) throws IOException {
-        var own = lastWritesAt(other);
+        var isKnown = findWrites(other, lastWrites);
         return IntStream.range(0, Math.min(stores.size(), lastWrites.size())).anyMatch(shard -> {
-            long theirs = lastWrites.get(shard);
             var store = stores.get(shard);
             return other.get(shard) > store.applied().index()
-                    ? store.clockMillis() > theirs
-                    : own.getOrDefault(shard, theirs) != theirs;
+                    ? store.clockMillis() > lastWrites.get(shard)
+                    : !isKnown.getOrDefault(shard, true);
         });
     }
 
-    /** Returns the time of each shard's last write up to the given index, as far as the segments reach back. */
-    private Map<Integer, Long> lastWritesAt(List<Long> indexes) throws IOException {
-        var times = new HashMap<Integer, Long>();
+    /** Returns for each shard whether a write up to the given index has the given time, if the segments reach back that far. */
+    private Map<Integer, Boolean> findWrites(List<Long> indexes, List<Long> times) throws IOException {
+        var isFound = new HashMap<Integer, Boolean>();
         for (var segment : ArchiveSegment.in(directory, log.cluster())) {
             try {
                 segment.read((record, end) -> {
                     if (record instanceof ShardBase base) {
-                        times.remove(base.shard());
+                        isFound.remove(base.shard());
                         if (base.index() <= ArchivePosition.indexOf(indexes, base.shard())) {
-                            times.put(base.shard(), base.millis());
+                            isFound.put(base.shard(), base.millis() == ArchivePosition.indexOf(times, base.shard()));
                         }
                     } else if (record instanceof LogBatch batch) {
-                        batch.entries().stream()
-                                .filter(entry -> entry.index() <= ArchivePosition.indexOf(indexes, entry.shard())
-                                        && entry.entry().isWrite())
-                                .forEach(entry -> times.merge(entry.shard(), entry.millis(), Math::max));
+                        for (var entry : batch.entries()) {
+                            var shard = entry.shard();
+                            if (entry.index() <= ArchivePosition.indexOf(indexes, shard) && entry.millis() > 0) {
+                                isFound.merge(shard, entry.millis() == ArchivePosition.indexOf(times, shard), Boolean::logicalOr);
+                            }
+                        }
                     }
                     return true;
                 });
             } catch (IOException damaged) {
-                times.clear(); // The replay fails if it needs this segment.
+                isFound.clear(); // The replay fails if it needs this segment.
             }
         }
-        return times;
+        return isFound;
     }
 
     /** Returns a hash that is equal on two nodes if their stores have the same files. */

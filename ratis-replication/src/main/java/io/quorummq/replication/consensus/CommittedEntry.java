@@ -31,11 +31,6 @@ public record CommittedEntry(LogPosition position, ByteBuffer data) {
         return data.hasRemaining() ? Entry.clockMillisOf(data) : 0;
     }
 
-    /** Returns whether a store takes this entry's time. It drops an entry that was written for an earlier term. */
-    public boolean isWrite() {
-        return clockMillis() > 0 && Entry.decode(data()).term() == position.term();
-    }
-
     public void applyTo(Store store) {
         if (!data.hasRemaining()) {
             store.skip(position);

@@ -3,6 +3,7 @@ package io.quorummq.control.recovery;
 
 import io.quorummq.replication.consensus.CommittedLog;
 import io.quorummq.replication.consensus.RaftStatus;
+import io.quorummq.replication.store.Entry;
 import io.quorummq.replication.store.Generation;
 import io.quorummq.replication.store.Store;
 import java.io.IOException;
@@ -44,7 +45,9 @@ final class HistoryCheck {
             if (entry.clockMillis() == lastWrite) {
                 return false;
             }
-            if (entry.isWrite()) {
+            // A store drops an entry that was written for an earlier term, so a copy does not have its time.
+            if (entry.clockMillis() > 0
+                    && Entry.decode(entry.data()).term() == entry.position().term()) {
                 return true;
             }
         }

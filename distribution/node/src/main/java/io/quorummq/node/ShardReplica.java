@@ -176,7 +176,8 @@ final class ShardReplica implements ManagedReplica {
                         files,
                         shard.id().groupId(),
                         node.home().data(),
-                        new ShardHistory(shared.shards(), featureLevel()).firstStorageId(files, shard, node.wall().instant())),
+                        new ShardHistory(shared.shards(), featureLevel())
+                                .firstStorageId(files, shard, node.wall().instant())),
                 shared.metadata().credentials(),
                 shard.queueClock(),
                 node.random(),

@@ -155,7 +155,9 @@ final class StandbyStartCheck implements StartCheck {
         var peerPort = settings.port().orElse(own.port());
         if (!cluster.others().isEmpty()) {
             requireFree(
-                "the relay", own.host(), settings.relayPort().orElse(ReplicationSettings.defaultRelayPort(peerPort)));
+                    "the relay",
+                    own.host(),
+                    settings.relayPort().orElse(ReplicationSettings.defaultRelayPort(peerPort)));
         }
         for (var shard = 0;
                 shard < Math.max(1, copy.applied().progress().indexes().size());

@@ -38,7 +38,8 @@ public final class BackupCatalog {
                     if (entry.equals(this.directory) || name.startsWith(ARCHIVE_PREFIX)) {
                         archives.put(
                                 entry,
-                                StoredArchive.clusterOf(entry).orElseThrow(() -> new IOException("it has no segments")));
+                                StoredArchive.clusterOf(entry)
+                                        .orElseThrow(() -> new IOException("it has no segments")));
                     } else if (!name.endsWith(ScheduledBackup.PARTIAL)
                             && (isScheduled(entry) || Files.exists(entry.resolve(BackupMetadata.FILE)))) {
                         backups.put(entry, BackupMetadata.read(entry));
@@ -104,15 +105,20 @@ public final class BackupCatalog {
         var archive = new StoredArchive(directory, cluster);
         var end = archive.end();
         var earlier = new TreeMap<>(backups);
-        var hasMore = earlier.values().removeIf(backup -> backup.cluster().equals(cluster) && backup.taken().isAfter(end));
+        var hasMore = earlier.values()
+                .removeIf(backup ->
+                        backup.cluster().equals(cluster) && backup.taken().isAfter(end));
         var remarks = hasMore || archivesOf(cluster).size() > 1
-                ? List.of("only " + directory + " and the backups before its end are used. Its parent directory has other"
-                        + " archives or later backups of this cluster")
+                ? List.of(
+                        "only " + directory + " and the backups before its end are used. Its parent directory has other"
+                                + " archives or later backups of this cluster")
                 : List.<String>of();
         return new RestorePoints(cluster, List.of(archive), earlier, unreadable.values(), remarks);
     }
 
     private List<Path> archivesOf(UUID cluster) {
-        return archives.keySet().stream().filter(path -> cluster.equals(archives.get(path))).toList();
+        return archives.keySet().stream()
+                .filter(path -> cluster.equals(archives.get(path)))
+                .toList();
     }
 }

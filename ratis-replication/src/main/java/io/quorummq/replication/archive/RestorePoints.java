@@ -145,7 +145,9 @@ public final class RestorePoints {
         }
         archives.forEach(
                 archive -> defects.addAll(archive.inspect(0, backedUpIndexes()).defects()));
-        backups.keySet().stream().filter(backup -> ScheduledBackup.at(backup).isEmpty()).forEach(this::verifyManual);
+        backups.keySet().stream()
+                .filter(backup -> ScheduledBackup.at(backup).isEmpty())
+                .forEach(this::verifyManual);
         return new Coverage(merged(periods), withDefects(leftOut(newest)), remarks);
     }
 
@@ -216,12 +218,14 @@ public final class RestorePoints {
             }
         }
         // The newest backup may be of a history that the cluster has left.
-        while (earlier.hasNext() && best.filter(path -> fallsShort(path, millis)).isPresent()) {
+        while (earlier.hasNext()
+                && best.filter(path -> fallsShort(path, millis)).isPresent()) {
             var backup = earlier.next();
             var known = best.get();
             best = unverified(backup)
                     .map(start -> follow(start, millis))
-                    .filter(path -> closeness.compare(path, known) > 0 && intact(backup).isPresent())
+                    .filter(path ->
+                            closeness.compare(path, known) > 0 && intact(backup).isPresent())
                     .or(() -> Optional.of(known));
         }
         return best;

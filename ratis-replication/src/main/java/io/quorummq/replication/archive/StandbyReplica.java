@@ -238,8 +238,9 @@ public final class StandbyReplica implements Closeable {
      */
     public LogBatch entriesAfter(List<Long> other, List<Long> lastWrites) throws IOException {
         if (hasOtherHistory(other, lastWrites)) {
-            throw new IOException("the standby nodes have different histories, because the primary has gone back in time."
-                    + " See 'quorummq standby status', and leave out all nodes of the history that you do not want");
+            throw new IOException(
+                    "the standby nodes have different histories, because the primary has gone back in time."
+                            + " See 'quorummq standby status', and leave out all nodes of the history that you do not want");
         }
         var behind = "it is too far behind to catch up";
         var replay = ArchiveReplay.plan(directory, log.cluster(), other)
@@ -284,7 +285,10 @@ public final class StandbyReplica implements Closeable {
                         for (var entry : batch.entries()) {
                             var shard = entry.shard();
                             if (entry.index() <= ArchivePosition.indexOf(indexes, shard) && entry.millis() > 0) {
-                                isFound.merge(shard, entry.millis() == ArchivePosition.indexOf(times, shard), Boolean::logicalOr);
+                                isFound.merge(
+                                        shard,
+                                        entry.millis() == ArchivePosition.indexOf(times, shard),
+                                        Boolean::logicalOr);
                             }
                         }
                     }

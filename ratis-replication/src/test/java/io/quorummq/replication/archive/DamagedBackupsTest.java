@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.file.FileTrees;
-import io.quorummq.replication.store.LocalDisk;
-import io.quorummq.replication.store.StoredBackup;
 import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

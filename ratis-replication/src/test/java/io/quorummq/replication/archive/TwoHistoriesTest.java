@@ -30,7 +30,8 @@ final class TwoHistoriesTest {
     void laterCopyOfABusyShardDoesNotHideThatAQuietOneHasAnotherHistory() throws IOException {
         var backup = BackupHistory.backUp(root, 1, List.of(List.of(0), List.of(0, 1)));
         var logs = List.of(List.of(0, 3, 3), List.of(0, 2));
-        try (var log = new ArchiveLog(root.resolve("archive-new"), CLUSTER, ArchivePosition.EMPTY, WriteGuard.NONE, () -> 0)) {
+        try (var log =
+                new ArchiveLog(root.resolve("archive-new"), CLUSTER, ArchivePosition.EMPTY, WriteGuard.NONE, () -> 0)) {
             for (var shard = 0; shard < logs.size(); shard++) {
                 var entries = logs.get(shard);
                 var base = new ShardBase(shard, entries.size(), millisOf(entries.get(entries.size() - 1)));
@@ -84,7 +85,10 @@ final class TwoHistoriesTest {
 
         var problems = new BackupCatalog(root).of(CLUSTER).coverage().problems();
 
-        assertThat(problems).hasSize(2).anyMatch(text -> text.contains("monday")).anyMatch(text -> text.contains("no segments"));
+        assertThat(problems)
+                .hasSize(2)
+                .anyMatch(text -> text.contains("monday"))
+                .anyMatch(text -> text.contains("no segments"));
     }
 
     /** Archives the entries of a shard that follow those of a backup. */

@@ -49,7 +49,8 @@ final class StandbyLagTracker {
 
     List<NodeAddress> heardEndpoints() {
         return reports.values().stream()
-                .map(report -> report.status().site().nodes().get(report.status().node()))
+                .map(report ->
+                        report.status().site().nodes().get(report.status().node()))
                 .filter(Objects::nonNull)
                 .toList();
     }

@@ -257,7 +257,8 @@ public final class SiteControl implements AutoCloseable {
                         .findAny();
         if (!isOnPrimary
                 && seal.isEmpty()
-                && standby.stream().anyMatch(node -> node.is(status -> status.former().isPresent()))) {
+                && standby.stream()
+                        .anyMatch(node -> node.is(status -> status.former().isPresent()))) {
             throw new IOException("the other site has replaced this one, so it is too late to cancel. " + WAY_BACK);
         }
         for (var node : standby) {

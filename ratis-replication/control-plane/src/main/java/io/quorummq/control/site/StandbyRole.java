@@ -53,8 +53,8 @@ public final class StandbyRole {
                 SiteCommand.CHECK.handledBy(this::requirePromotable),
                 SiteCommand.FREEZE.handledBy(request -> copy.frozen(this::freeze)),
                 SiteCommand.CATCH_UP.handledBy(request -> copy.frozen(replica -> catchUp(replica, request.node()))),
-                SiteCommand.APPLIED.handledBy(
-                        request -> copy.frozen(replica -> replica.entriesAfter(request.indexes(), request.lastWrites()))),
+                SiteCommand.APPLIED.handledBy(request ->
+                        copy.frozen(replica -> replica.entriesAfter(request.indexes(), request.lastWrites()))),
                 SiteCommand.PREPARE.handledBy(promotion -> copy.frozen(replica -> prepare(replica, promotion))),
                 SiteCommand.CANCEL.handledBy(this::cancel),
                 SiteCommand.RESUME.handledBy(this::resume),

@@ -50,7 +50,10 @@ public final class FilterCorrector implements ActiveMQServerConsumerPlugin {
         if (filter instanceof FilterImpl parsed) {
             // The filter holds its monitor while it matches.
             synchronized (parsed) {
-                visit(new Term((Expression) ArtemisFields.FILTER_EXPRESSION.get(parsed), fallback));
+                var root = (Expression) ArtemisFields.FILTER_EXPRESSION.get(parsed);
+                NoLocalComparison.applyToEachAlternative(
+                        parsed.getFilterString().toString(), root);
+                visit(new Term(root, fallback));
             }
         }
     }
@@ -69,10 +72,13 @@ public final class FilterCorrector implements ActiveMQServerConsumerPlugin {
                 ((List<?>) ArtemisFields.LOGIC_TERMS.get(logic))
                         .forEach(operand -> pending.push(term.operand((Expression) operand, false)));
             } else if (next instanceof BinaryExpression binary) {
+                binary.setLeft(JmsHeader.correct(binary.getLeft()));
+                binary.setRight(JmsHeader.correct(binary.getRight()));
                 pending.push(term.operand(binary.getLeft(), FALSE.equals(binary.getRight())));
                 pending.push(term.operand(binary.getRight(), FALSE.equals(binary.getLeft())));
                 NoLocalComparison.correct(binary);
             } else if (next instanceof UnaryExpression unary) {
+                unary.setRight(JmsHeader.correct(unary.getRight()));
                 pending.push(term.operand(unary.getRight(), "NOT".equals(unary.getExpressionSymbol())));
                 LinearLike.correct(unary);
             } else if (next instanceof XPathExpression xpath) {

@@ -8,13 +8,15 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 public final class MessageEncoding {
     private MessageEncoding() {}
 
-    /** Encodes the message again, and keeps the AMQP field {@code to}, which belongs to the producer. */
+    /** Encodes the message again, and keeps the AMQP field {@code to} and the bytes of all unchanged sections. */
     public static void update(Message message) {
         if (message instanceof AMQPStandardMessage amqp) {
             // Artemis encodes from the sections that it has decoded, and reading a field makes it decode them.
             amqp.getTimestamp();
+            var bare = new BareSections(amqp);
             amqp.messageChanged();
             amqp.getEncodeSize();
+            bare.restoreIn(amqp);
             amqp.getTimestamp();
         } else {
             message.reencode();

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.apache.activemq.artemis.protocol.amqp.util.NettyReadable;
+import org.apache.activemq.artemis.protocol.amqp.util.NettyWritable;
+import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
+import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
+import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
+import org.apache.qpid.proton.amqp.messaging.Header;
+import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
+import org.apache.qpid.proton.amqp.messaging.Properties;
+import org.apache.qpid.proton.codec.ReadableBuffer;
+import org.apache.qpid.proton.codec.WritableBuffer;
+
+/**
+ * The properties and application properties of an AMQP message, as they are encoded. Artemis writes them in its own way
+ * whenever the header or an annotation changes, but AMQP forbids any change to the bare message, which may be signed.
+ */
+final class BareSections {
+    private static final Set<Class<?>> ANNOTATING =
+            Set.of(Header.class, DeliveryAnnotations.class, MessageAnnotations.class);
+
+    private final Map<Class<?>, ByteBuffer> sections = new LinkedHashMap<>();
+    private final ByteBuffer encoded;
+    private int start;
+    private int end;
+
+    /** The buffer is not copied. Artemis replaces a message's bytes instead of changing them. */
+    BareSections(AMQPStandardMessage message) {
+        encoded = bytesOf(message);
+        var data = ReadableBuffer.ByteBufferReader.wrap(encoded.duplicate());
+        var decoder = TLSEncode.getDecoder();
+        decoder.setBuffer(data);
+        try {
+            while (data.hasRemaining()) {
+                var constructor = decoder.readConstructor();
+                var type = constructor.getTypeClass();
+                var isBare = type == Properties.class || type == ApplicationProperties.class;
+                if (!isBare && !(sections.isEmpty() && ANNOTATING.contains(type))) {
+                    break;
+                }
+                constructor.skipValue();
+                if (isBare) {
+                    sections.put(type, encoded.slice(end, data.position() - end));
+                } else {
+                    start = data.position();
+                }
+                end = data.position();
+                if (type == ApplicationProperties.class) {
+                    break;
+                }
+            }
+        } finally {
+            decoder.setBuffer(null);
+        }
+    }
+
+    private static ByteBuffer bytesOf(AMQPStandardMessage message) {
+        var sent = message.getSendBuffer(1, null);
+        if (sent instanceof NettyReadable pooled) {
+            var copy = ByteBufUtil.getBytes(pooled.getByteBuf());
+            pooled.getByteBuf().release();
+            return ByteBuffer.wrap(copy);
+        }
+        return sent.byteBuffer().slice();
+    }
+
+    /** Gives each section whose values are the same in the message its former encoding. */
+    void restoreIn(AMQPStandardMessage message) {
+        if (sections.isEmpty()) {
+            return;
+        }
+        var now = new BareSections(message);
+        var restored = new LinkedHashMap<>(now.sections);
+        sections.forEach((type, former) -> restored.computeIfPresent(
+                type,
+                (same, current) -> current.equals(former) || current.equals(rewritten(former)) ? former : current));
+        if (!restored.equals(now.sections)) {
+            var parts = new ArrayList<>(restored.values());
+            parts.add(0, now.encoded.slice(0, now.start));
+            parts.add(now.encoded.slice(now.end, now.encoded.limit() - now.end));
+            var data = Unpooled.wrappedBuffer(parts.toArray(ByteBuffer[]::new));
+            var record = Unpooled.wrappedBuffer(Unpooled.copyInt(data.readableBytes()), data);
+            message.reloadPersistence(ActiveMQBuffers.wrappedBuffer(record), null);
+        }
+    }
+
+    /** Returns a section as Artemis would encode it. */
+    private static ByteBuffer rewritten(ByteBuffer section) {
+        var decoder = TLSEncode.getDecoder();
+        var encoder = TLSEncode.getEncoder();
+        var out = Unpooled.buffer(section.remaining());
+        decoder.setBuffer(ReadableBuffer.ByteBufferReader.wrap(section.duplicate()));
+        encoder.setByteBuffer(new NettyWritable(out));
+        try {
+            encoder.writeObject(decoder.readObject());
+            return out.nioBuffer();
+        } finally {
+            decoder.setBuffer(null);
+            encoder.setByteBuffer((WritableBuffer) null);
+        }
+    }
+}

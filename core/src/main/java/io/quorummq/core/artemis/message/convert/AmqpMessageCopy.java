@@ -11,6 +11,7 @@ final class AmqpMessageCopy extends AMQPStandardMessage {
     AmqpMessageCopy(AMQPStandardMessage stored) {
         super(stored.getMessageFormat(), bytes(stored.getSendBuffer(1, null)), null);
         setMessageID(stored.getMessageID());
+        setConnectionID(stored.getConnectionID());
         // Forward rejections to the stored message, so that it is not offered again to a consumer that rejected the
         // copy.
         rejectedConsumers = new HashSet<>() {

@@ -38,8 +38,10 @@ public final class RedeliveredReference extends GroupFirstMessageReference {
         return counted instanceof RedeliveredReference ref && ref.count > ref.stored.getDeliveryCount();
     }
 
-    public MessageReference stored() {
-        return stored;
+    /** Returns the queue's own reference for that of a delivery. */
+    public static MessageReference stored(MessageReference shown) {
+        var counted = shown instanceof ConvertedMessageReference converted ? converted.stored() : shown;
+        return counted instanceof RedeliveredReference ref ? ref.stored : counted;
     }
 
     @Override

@@ -84,15 +84,15 @@ final class DrainingSender extends ProtonServerSenderContext {
                 return;
             }
         }
-        if (delivery.getContext() instanceof RedeliveredReference shown) {
-            delivery.setContext(shown.stored()); // A rollback finds the delivery by this reference.
+        if (state instanceof TransactionalState && delivery.getContext() instanceof MessageReference shown) {
+            delivery.setContext(RedeliveredReference.stored(shown)); // A rollback finds the delivery by this reference.
         }
         if (!isClosed() && state instanceof TransactionalState inTransaction) {
             transaction = (ProtonTransactionImpl)
                     getSessionContext().getSessionSPI().getTransaction(inTransaction.getTxnId(), false);
         }
-        if (isRejection(state) && delivery.getContext() instanceof MessageReference ref) {
-            refusals.accept(getBrokerConsumer(), ref);
+        if (isRejection(state) && !isRetried(state) && delivery.getContext() instanceof MessageReference ref) {
+            refusals.accept(getBrokerConsumer(), RedeliveredReference.stored(ref));
         }
         isAnswerAwaited = !delivery.remotelySettled();
         if (isAnswerAwaited || !(state instanceof Accepted)) {
@@ -143,6 +143,11 @@ final class DrainingSender extends ProtonServerSenderContext {
     private static boolean isRejection(@Nullable DeliveryState state) {
         return state instanceof Rejected
                 || (state instanceof Modified modified && Boolean.TRUE.equals(modified.getUndeliverableHere()));
+    }
+
+    private boolean isRetried(@Nullable DeliveryState state) {
+        return state instanceof Rejected
+                && connection.getProtocolManager().isAmqpTreatRejectAsUnmodifiedDeliveryFailed();
     }
 
     /**

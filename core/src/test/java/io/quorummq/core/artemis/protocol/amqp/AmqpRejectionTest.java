@@ -180,4 +180,18 @@ public class AmqpRejectionTest {
     private interface RejectAction {
         void giveBack(org.apache.qpid.protonj2.client.Delivery delivery) throws Exception;
     }
+
+    @Test
+    void acceptorOptionMakesARejectionAFailedAttempt(@TempDir Path home) throws Exception {
+        var option = "amqpTreatRejectAsUnmodifiedDeliveryFailed=true;";
+        try (var retrying = TestEngine.withBrokerXml(home, xml -> xml.replace("protocols=", option + "protocols="));
+                var client = new AmqpClient(retrying);
+                var receiver = client.connection().openReceiver("retried", new ReceiverOptions().autoAccept(false))) {
+            client.send("retried", org.apache.qpid.protonj2.client.Message.create("again"));
+
+            next(receiver).reject("amqp:internal-error", "not now");
+
+            assertThat(next(receiver).message().deliveryCount()).isOne();
+        }
+    }
 }

@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -570,6 +571,7 @@ final class PermissionsTest {
         assertThat(subscribe("AKIDreader", "news/today")).isEqualTo(0);
         assertThat(subscribe("AKIDreader", "news/secret")).isEqualTo(0x80);
         assertThat(log.lines()).singleElement().asString().contains("consume on address news.secret");
+        assertThat(subscribe("AKIDreader", UUID.randomUUID().toString())).isEqualTo(0x80);
     }
 
     /** Subscribes over MQTT and returns the return code of the SUBACK. */

@@ -195,6 +195,19 @@ final class StompTest {
     }
 
     @Test
+    void ackThatNamesAnotherSubscriptionIsRejected() throws Exception {
+        var client = connect(Port.CORE, user, "1.1");
+        client.confirm("SUBSCRIBE id:1 ack:client " + queue);
+        client.send(queue, "kept");
+        var headers = ackHeaders(client.receive()).replace("subscription:1", "subscription:2");
+
+        assertError(client.request("ACK" + headers, ""), "was not sent to the subscription '2'");
+
+        client.confirm("UNSUBSCRIBE id:1");
+        assertThat(drain(queue)).containsExactly("kept");
+    }
+
+    @Test
     void sendInUnknownTransactionIsRejected() throws Exception {
         assertError(connect().request("SEND transaction:typo " + queue, "x"), "Transaction typo is not open");
     }

@@ -7,6 +7,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
@@ -46,10 +47,10 @@ public record TemporaryQueueCreationPolicy(
 
     /**
      * Checks the creation of an address that is not temporary. The usual cause of a rejection is a reply to a temporary
-     * queue that has been deleted.
+     * queue that has been deleted, except in MQTT, which has none.
      */
     public void checkPermanentAddress(SimpleString address) throws ActiveMQException {
-        if (server.getAddressInfo(address) != null) {
+        if (server.getAddressInfo(address) != null || session.getRemotingConnection() instanceof MQTTConnection) {
             requireRole(CheckType.CREATE_ADDRESS, address);
         } else if (security.isOnlyExempt(session.getUsername(), CheckType.CREATE_ADDRESS, address)) {
             throw new ActiveMQAMQPNotFoundException("temporary queue " + address + " no longer exists");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
@@ -14,6 +15,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManagerFactory;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
@@ -135,12 +137,23 @@ final class MqttPublishHandler {
         var address = SimpleString.of(
                 MQTTUtil.getCoreAddressFromMqttTopic(topic, artemis.session().getWildcardConfiguration()),
                 artemis.session().getCoreMessageObjectPools().getAddressStringSimpleStringPool());
-        var message = MQTTUtil.createServerMessageFromByteBuf(artemis.session(), address, packet);
+        var message = MQTTUtil.createServerMessageFromByteBuf(artemis.session(), address, withRoom(packet));
         // Artemis' own expiration calculation overflows at 25 days.
         MqttPacketFields.interval(packet.variableHeader().properties(), MqttPropertyType.PUBLICATION_EXPIRY_INTERVAL)
                 .ifPresent(interval -> message.setExpiration(message.getTimestamp() + interval.toMillis()));
         MqttMetadata.exposeTraceContext(message);
         return message.setDurable(packet.fixedHeader().qosLevel() != MqttQoS.AT_MOST_ONCE);
+    }
+
+    /** Artemis sizes the message's buffer by the packet's length, and fails if that is less than its own header. */
+    private static MqttPublishMessage withRoom(MqttPublishMessage packet) {
+        var header = packet.fixedHeader();
+        if (header.remainingLength() >= CoreMessage.BODY_OFFSET) {
+            return packet;
+        }
+        var longer = new MqttFixedHeader(
+                header.messageType(), header.isDup(), header.qosLevel(), header.isRetain(), CoreMessage.BODY_OFFSET);
+        return new MqttPublishMessage(longer, packet.variableHeader(), packet.payload());
     }
 
     private void store(Message message) throws Exception {

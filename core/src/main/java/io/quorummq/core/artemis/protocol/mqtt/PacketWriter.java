@@ -10,6 +10,7 @@ import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
+import io.netty.handler.codec.mqtt.MqttPubAckMessage;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.util.ReferenceCountUtil;
@@ -87,7 +88,8 @@ final class PacketWriter {
     /** Acknowledges a packet with a reason, if the client accepts one. */
     void reply(MqttMessageType type, int packetId, byte reasonCode, @Nullable String reason) {
         var qos = type == MqttMessageType.PUBREL ? MqttQoS.AT_LEAST_ONCE : MqttQoS.AT_MOST_ONCE;
-        send(new MqttMessage(
+        // Artemis gives interceptors this class for all four types.
+        send(new MqttPubAckMessage(
                 new MqttFixedHeader(type, false, qos, false, 0),
                 artemis.isMqtt5()
                         ? new MqttPubReplyMessageVariableHeader(

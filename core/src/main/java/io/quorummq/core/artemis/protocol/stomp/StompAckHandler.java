@@ -64,6 +64,13 @@ final class StompAckHandler {
                     "No unacknowledged message of this connection has the " + header + " '"
                             + LineSanitizer.of(id, ID_CHARACTERS_MAX) + "'");
         }
+        var named = request.getHeader(Stomp.Headers.Ack.SUBSCRIPTION);
+        if (named != null && "1.1".equals(connection.getVersion()) && !named.equals(subscription.getID())) {
+            throw new ActiveMQStompException(
+                    connection,
+                    "Message '" + LineSanitizer.of(id, ID_CHARACTERS_MAX) + "' was not sent to the subscription '"
+                            + LineSanitizer.of(named, ID_CHARACTERS_MAX) + "'");
+        }
         long messageId = key.getB();
         var isIndividual = subscription.getAck().equals(Stomp.Headers.Subscribe.AckModeValues.CLIENT_INDIVIDUAL);
         Predicate<MessageReference> isNamed = ref -> ref.getMessageID() == messageId;

@@ -295,4 +295,13 @@ public final class MqttDeliveryTest {
 
         assertThat(client.disconnectReason()).startsWith("0x97").contains("maximum message size");
     }
+
+    @Test
+    void shortestPublishIsDelivered() throws Exception {
+        var subscriber = mqtt.subscriber("e");
+
+        mqtt.connect(persistent(MQTT_3_1_1, "terse")).send(message("e", 0, "").build());
+
+        assertThat(subscriber.take()).isEmpty();
+    }
 }

@@ -289,6 +289,8 @@ final class TopicActionsTest {
         assertThat(names(batch, "msgList", "msgId")).hasSize(2).doesNotHaveDuplicates();
         assertThat(bodies(any)).containsExactly("a", "b");
         assertThat(attributes("any")).containsEntry("bindingKey", List.of("sport.*", "#.final"));
+        set("any", "bindindKey.1", "as.php.sends.it");
+        assertThat(attributes("any")).containsEntry("bindingKey", List.of("as.php.sends.it"));
         set("any", "bindingKey", "weather");
         assertThat(attributes("any")).containsEntry("bindingKey", List.of("weather"));
         assertThat(cmq.call("PublishMessage", "topicName", "news", "msgBody", "c", "routingKey", "sport.golf"))

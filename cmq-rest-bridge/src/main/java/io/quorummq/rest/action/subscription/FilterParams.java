@@ -21,7 +21,8 @@ public final class FilterParams {
      */
     public static Optional<SubscriptionFilter> filter(RequestParams params) {
         var tags = params.texts("filterTag");
-        var keys = params.texts("bindingKey");
+        // Tencent's PHP SDK misspells the name.
+        var keys = params.texts(params.texts("bindingKey").isEmpty() ? "bindindKey" : "bindingKey");
         if (!tags.isEmpty() && !keys.isEmpty()) {
             throw CmqError.PARAMETERS_ERROR.because("filterTag", tags, "filterTag or bindingKey, but not both");
         }

@@ -561,7 +561,8 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
                 branches,
                 answers,
                 owners,
-                user == null ? openWireClients.currentUser() : user);
+                user == null ? openWireClients.currentUser() : user,
+                user == null ? openWireClients.currentCompletion() : null);
     }
 
     DeferredQueues deferredQueues() {

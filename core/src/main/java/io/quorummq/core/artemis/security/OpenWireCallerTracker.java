@@ -5,7 +5,9 @@ import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.convert.OrderlyRelease;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
+import io.quorummq.core.artemis.security.xa.XaErrors.Completion;
 import io.quorummq.core.tenant.TenantName;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
@@ -22,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class OpenWireCallerTracker {
     /** An ID that no credential can have. */
     private static final String NOBODY = "";
+
+    /** The keys are the types of {@code TransactionInfo}. */
+    private static final Map<Integer, Completion> COMPLETIONS =
+            Map.of(2, Completion.ONE_PHASE_COMMIT, 3, Completion.TWO_PHASE_COMMIT, 4, Completion.ROLLBACK);
 
     private static final ThreadLocal<@Nullable Command> LAST = new ThreadLocal<>();
 
@@ -44,7 +50,10 @@ public final class OpenWireCallerTracker {
         return OpenWire.interceptor((command, connection) -> {
             if (command.getClass().getSimpleName().equals("TransactionInfo")
                     && connection instanceof SecurityAuth client) {
-                LAST.set(new Command(client, OperationContextImpl.getContext()));
+                var type = (Byte) command.getClass().getMethod("getType").invoke(command);
+                LAST.set(new Command(client, OperationContextImpl.getContext(), COMPLETIONS.get(type.intValue())));
+            } else {
+                LAST.set(null);
             }
             prefixClientId(command, connection);
             if (command.getClass().getSimpleName().equals("ConsumerInfo")) {
@@ -78,12 +87,11 @@ public final class OpenWireCallerTracker {
     }
 
     /**
-     * Returns the client whose command this thread is executing, or null if it is not executing one of the tracked
-     * commands.
+     * Returns the command that this thread is executing, or null if it is not one of the tracked commands.
      */
-    private @Nullable SecurityAuth current() {
+    private @Nullable Command current() {
         var last = LAST.get();
-        return last != null && last.context == OperationContextImpl.getContext() ? last.client : null;
+        return last != null && last.context == OperationContextImpl.getContext() ? last : null;
     }
 
     /**
@@ -91,11 +99,17 @@ public final class OpenWireCallerTracker {
      * Returns null if this thread is not executing one of the tracked commands.
      */
     public @Nullable String currentUser() {
-        var client = current();
-        return client == null
+        var command = current();
+        return command == null
                 ? null
-                : CredentialSecurityManager.userOf(client.getRemotingConnection())
+                : CredentialSecurityManager.userOf(command.client.getRemotingConnection())
                         .orElse(NOBODY);
+    }
+
+    /** Returns how the command that this thread is executing completes its transaction, or null if it does not. */
+    public @Nullable Completion currentCompletion() {
+        var command = current();
+        return command == null ? null : command.completion;
     }
 
     /**
@@ -103,5 +117,8 @@ public final class OpenWireCallerTracker {
      *
      * @param context the thread's operation context, which is current only while the command is being executed
      */
-    private record Command(SecurityAuth client, @Nullable OperationContext context) {}
+    private record Command(
+            SecurityAuth client,
+            @Nullable OperationContext context,
+            @Nullable Completion completion) {}
 }

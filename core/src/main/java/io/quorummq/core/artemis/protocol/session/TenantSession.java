@@ -19,6 +19,7 @@ import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
+import io.quorummq.core.artemis.security.xa.XaErrors;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
@@ -641,6 +642,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
      */
     @Override
     public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
+        XaErrors.checkPhase(resources.getTransaction(xid), onePhase);
         try {
             super.xaCommit(xid, onePhase);
         } catch (LimitExceededException | LimitRollbackException e) {

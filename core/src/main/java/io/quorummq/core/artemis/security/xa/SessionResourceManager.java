@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * users are hidden.
  *
  * @param user the session's user, or null for the broker itself
+ * @param completion the OpenWire request for which the branch is looked up, if it completes one
  */
 public record SessionResourceManager(
         ResourceManager engine,
         XaBranchTracker branches,
         DeferredResponses answers,
         XaOwnerRegistry owners,
-        @Nullable String user)
+        @Nullable String user,
+        XaErrors.@Nullable Completion completion)
         implements ResourceManager {
     @Override
     public List<Xid> getInDoubtTransactions() {
@@ -44,6 +46,14 @@ public record SessionResourceManager(
      */
     @Override
     public @Nullable Transaction getTransaction(Xid xid) {
+        var tx = find(xid);
+        if (completion != null) {
+            XaErrors.check(completion, xid, tx, engine);
+        }
+        return tx;
+    }
+
+    private @Nullable Transaction find(Xid xid) {
         var tx = engine.getTransaction(xid);
         if (isOwnedByOthers(xid, tx)) {
             return null;

@@ -409,4 +409,27 @@ final class OpenWireTest {
                 .isInstanceOf(JMSException.class)
                 .hasMessageContaining("AMQ_SCHEDULED_CRON");
     }
+
+    @Test
+    void oldestExclusiveConsumerGetsAllMessagesUntilItCloses() throws Exception {
+        var session = connection.createSession();
+        var name = name("exclusive");
+        var queue = session.createQueue(name);
+        var exclusive = session.createQueue(name + "?consumer.exclusive=true&consumer.prefetchSize=1");
+        try (var other = NODE.amqp()) {
+            var ordinary = other.createSession().createConsumer(queue);
+            var consumers = List.of(session.createConsumer(exclusive), session.createConsumer(exclusive));
+
+            for (var owner : consumers) {
+                send(queue, "a", "b", "c", "d");
+                for (var body : List.of("a", "b", "c", "d")) {
+                    assertThat(text(owner.receive(PATIENCE))).isEqualTo(body);
+                }
+                owner.close();
+            }
+
+            send(queue, "shared");
+            assertThat(text(ordinary.receive(PATIENCE))).isEqualTo("shared");
+        }
+    }
 }

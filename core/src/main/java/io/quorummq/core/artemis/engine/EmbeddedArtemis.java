@@ -50,6 +50,7 @@ import io.quorummq.core.artemis.queue.catalog.QueueCreationTimes;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.queue.consumer.BrowserRules;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
+import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.seen.SeenEngine;
@@ -228,6 +229,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new UnsafeCorePacketGuard(),
                 new SelectorDepthLimit(),
                 new FilterCorrector(),
+                new ExclusiveConsumers(server::getStorageManager),
                 new HttpTunnelCleaner(),
                 new LostConnectionCloser(server),
                 server.admission().reconnects(),

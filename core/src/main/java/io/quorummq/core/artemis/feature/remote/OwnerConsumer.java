@@ -84,8 +84,12 @@ final class OwnerConsumer {
 
     /** Returns whether there is credit for the message that the queue is about to deliver. */
     boolean offer(MessageReference ref) {
+        var permit = DeliveryPermit.of(real);
+        if (permit.equals(DeliveryPermit.WITHHELD)) {
+            return false;
+        }
         wasOffered = true;
-        if (!hasCredit() || !DeliveryPermit.of(real).admits(ref)) {
+        if (!hasCredit() || !permit.admits(ref)) {
             return false;
         }
         offered = ref;

@@ -7,20 +7,23 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 /** Holds back a delivery to a client until the next leader would know that it may have happened. */
 public interface DeliveryPermit {
     /** The permit of browsers, and of consumers whose queue is on another shard. */
-    DeliveryPermit UNLIMITED = new DeliveryPermit() {
-        @Override
-        public boolean admits(MessageReference ref) {
-            return true;
-        }
+    DeliveryPermit UNLIMITED = new Constant(true);
 
-        @Override
-        public void afterHeldDeliveries(Runnable task) {
-            task.run();
-        }
-    };
+    DeliveryPermit WITHHELD = new Constant(false);
+
+    /** The attachment of a consumer that has a permit of its own. */
+    String ATTACHMENT = "quorummq-permit";
 
     static DeliveryPermit of(ServerConsumer consumer) {
+        if (consumer.getAttachment(ATTACHMENT) instanceof DeliveryPermit own) {
+            return own;
+        }
         return !consumer.isBrowseOnly() && consumer.getQueue() instanceof Source queue ? queue.seen() : UNLIMITED;
+    }
+
+    /** Stops or resumes the deliveries to a consumer. The caller must hold the queue's monitor. */
+    static void withhold(ServerConsumer consumer, boolean isWithheld) {
+        consumer.addAttachment(ATTACHMENT, isWithheld ? WITHHELD : false);
     }
 
     /**
@@ -38,5 +41,18 @@ public interface DeliveryPermit {
     /** A queue whose deliveries need a permit. */
     interface Source {
         DeliveryPermit seen();
+    }
+
+    /** A permit that holds nothing back for later. */
+    record Constant(boolean isGranted) implements DeliveryPermit {
+        @Override
+        public boolean admits(MessageReference ref) {
+            return isGranted;
+        }
+
+        @Override
+        public void afterHeldDeliveries(Runnable task) {
+            task.run();
+        }
     }
 }

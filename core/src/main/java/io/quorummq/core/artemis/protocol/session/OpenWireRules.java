@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -44,6 +45,17 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
                     .getMethod("serviceException", Throwable.class)
                     .invoke(connection, new IllegalStateException(error.getMessage()));
         }
+    }
+
+    /** Artemis ignores the option {@code consumer.exclusive}, which has no effect on a topic. */
+    @Override
+    public int consumerPriority(int requested) throws ReflectiveOperationException {
+        var command = call(call(connection, "getContext"), "getLastCommand");
+        var isExclusive = command != null
+                && command.getClass().getSimpleName().equals("ConsumerInfo")
+                && (boolean) call(command, "isExclusive")
+                && (boolean) call(call(command, "getDestination"), "isQueue");
+        return isExclusive ? ExclusiveConsumers.priority((byte) requested) : requested;
     }
 
     /** Artemis also creates the temporary queue to which a client replies. The client's own begin with its connection id. */

@@ -63,6 +63,11 @@ interface ProtocolRules {
         return true;
     }
 
+    /** Returns the priority of the consumer that is being created. */
+    default int consumerPriority(int requested) throws ReflectiveOperationException {
+        return requested;
+    }
+
     /** Returns whether each send in a failed transaction gets the error, in addition to the commit. */
     default boolean rejectsSendsInFailedTransaction() {
         return true;

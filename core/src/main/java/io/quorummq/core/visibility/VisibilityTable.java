@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -236,6 +237,14 @@ public final class VisibilityTable<R> {
             }
         }
         return later.stream().flatMap(entry -> Stream.ofNullable(remove(entry))).toList();
+    }
+
+    /** Takes those of these messages that no receiver owns, in order of due time. */
+    public synchronized List<R> takeDelayed(Set<Long> messageIds) {
+        var taken = delayed.stream()
+                .filter(entry -> entry.message != null && messageIds.contains(entry.messageId))
+                .toList();
+        return taken.stream().flatMap(entry -> Stream.ofNullable(remove(entry))).toList();
     }
 
     /** Returns whether a message is hidden, either in this table or still unread on its page. */

@@ -68,6 +68,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ClientSession;
 import org.apache.activemq.artemis.core.config.BridgeConfiguration;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
@@ -76,6 +77,7 @@ import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
+import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActivateCallback;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
@@ -124,8 +126,8 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     private final MessageRouter router;
     private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
     private final AbandonedTemporaryAddresses abandonedAddresses = new AbandonedTemporaryAddresses(this);
-    private final DeliveryAttemptTracker attempts =
-            new DeliveryAttemptTracker(() -> !isStarted(), LinkFailurePolicy::firstDeliveryFailed, this::showsFlag);
+    private final DeliveryAttemptTracker attempts = new DeliveryAttemptTracker(
+            () -> !isStarted(), LinkFailurePolicy::firstDeliveryFailed, this::showsFlag, this::usesCoreApi);
     private Map<Byte, Consumer<RecordInfo>> recordReaders = Map.of();
     private volatile MessageHookDispatcher hooks = new MessageHookDispatcher(List.of());
 
@@ -523,6 +525,13 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     private boolean showsFlag(ServerConsumer consumer) {
         return !QpidJmsOutcomes.appliesTo(consumer)
                 || context.part(SeenEngine.class).flagsQpidJms();
+    }
+
+    private boolean usesCoreApi(ServerConsumer consumer) {
+        var session = getSessionByID(consumer.getSessionName());
+        return session != null
+                && session.getRemotingConnection() instanceof CoreRemotingConnection
+                && session.getMetaData(ClientSession.JMS_SESSION_IDENTIFIER_PROPERTY) == null;
     }
 
     /** Returns the tracker of core consumers whose queue was deleted. */

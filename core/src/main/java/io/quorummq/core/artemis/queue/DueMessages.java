@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.delay.DelayEngine.DelayedMessageFilter;
 import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.visibility.Lease;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.slf4j.Logger;
@@ -54,6 +57,38 @@ public final class DueMessages {
         queue.gate().scheduleWakeUp();
     }
 
+    /** Makes the selected delayed messages visible now, and completes when those of buckets have reached the queue. */
+    CompletableFuture<Long> releaseEarly(DelayedMessageFilter wanted) {
+        // A filter can be slow, so it must not be evaluated under the table's lock.
+        var selected = queue.table().firstDelayed(Integer.MAX_VALUE).stream()
+                .filter(ref -> wanted.test(ref.getMessage(), ref.getMessageID()))
+                .map(MessageReference::getMessageID)
+                .collect(Collectors.toSet());
+        return CompletableFuture.runAsync(() -> releaseEarly(selected), queue.getExecutor())
+                .thenCompose(released -> delays.deliverNow(queue, wanted));
+    }
+
+    private void releaseEarly(Set<Long> ids) {
+        var move = queue.transit().start();
+        try (move) {
+            var taken = queue.table().takeDelayed(ids);
+            taken.forEach(this::endRedeliveryDelay);
+            release(taken, context.now());
+        }
+    }
+
+    private void endRedeliveryDelay(MessageReference ref) {
+        try {
+            queue.leases().endDelay(ref);
+        } catch (Exception e) {
+            LOG.warn(
+                    "Queue {}: failed to store the end of the redelivery delay of message {}. The next leader may delay it again.",
+                    queue.getName(),
+                    ref.getMessageID(),
+                    e);
+        }
+    }
+
     private void release(List<MessageReference> refs, long now) {
         var returned = new ArrayList<MessageReference>();
         var arrived = new ArrayList<MessageReference>();
@@ -63,11 +98,11 @@ public final class DueMessages {
             var isNew = due > 0 && ref.getDeliveryCount() == 0 && due == MessageMapper.dueMillis(ref.getMessage());
             traceEndOfLease(ref);
             ref.setScheduledDeliveryTime(0);
-            if (queue.evictor().tryEvict(ref) || (isNew && tryMoveBehindPagedBacklog(ref, due))) {
+            if (queue.evictor().tryEvict(ref) || (isNew && tryMoveBehindPagedBacklog(ref, Math.min(due, now)))) {
                 continue;
             }
             (isNew ? arrived : returned).add(ref);
-            if (due > 0) {
+            if (due > 0 && due <= now) {
                 delays.meter().delivered(now - due);
             }
         }

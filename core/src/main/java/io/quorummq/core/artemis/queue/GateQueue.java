@@ -51,7 +51,6 @@ import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
@@ -64,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * scheduled delivery is never used, because it follows the wall clock and persists nothing for a paged message. Leased
  * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
-public final class GateQueue extends QueueImpl
+public final class GateQueue extends ScheduledMessagesQueue
         implements TraceableQueue,
                 DeadLetterSource,
                 ReadAheadOverhead,
@@ -107,18 +106,7 @@ public final class GateQueue extends QueueImpl
             GateQueueFactory factory,
             EngineContext context,
             XaBranchTracker branches) {
-        super(
-                configuration,
-                filter,
-                pages == null ? null : pages.getPagingStore(),
-                pages,
-                server.getScheduledPool(),
-                factory.postOffice(),
-                server.getStorageManager(),
-                server.getAddressSettingsRepository(),
-                server.getExecutorFactory().getExecutor(),
-                server,
-                factory);
+        super(configuration, filter, pages, server, factory);
         this.server = server;
         this.isPausedByEngine = context.pauses(configuration);
         this.moves = new MoveGuard(this, server, context.clock());
@@ -208,6 +196,7 @@ public final class GateQueue extends QueueImpl
         return leases;
     }
 
+    @Override
     public DueMessages due() {
         return due;
     }
@@ -225,6 +214,7 @@ public final class GateQueue extends QueueImpl
         return purger;
     }
 
+    @Override
     public HiddenMessages hidden() {
         return hidden;
     }
@@ -615,13 +605,6 @@ public final class GateQueue extends QueueImpl
                 || hidden.deleteInBucket(id);
     }
 
-    /** Returns the first delayed messages without locking the queue. */
-    @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public List<MessageReference> getScheduledMessages() {
-        return hidden.firstDelayed();
-    }
-
     /**
      * Returns the number of messages. It can be too low while messages change state, but a move that {@link
      * MessageTransit} tracks does not make it zero. Artemis itself omits a message briefly after a send or a rollback.
@@ -654,11 +637,6 @@ public final class GateQueue extends QueueImpl
     public int getDeliveringCount() {
         var delivering = super.getDeliveringCount();
         return delivering - purger.heldCount(delivering);
-    }
-
-    @Override
-    public int getScheduledCount() {
-        return Math.toIntExact(Math.min(Integer.MAX_VALUE, hidden.delayed()));
     }
 
     /**

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
@@ -61,8 +62,8 @@ final class RedeliveryHandler {
         if (deadLetters.moveDelivered(queue, ref, target, DeadLetters.exhausted(ref))) {
             return false;
         }
-        // A message that was only prefetched gets no redelivery delay.
-        var delay = ignoreDelay || ref.getDeliveryCount() == 0 ? 0 : delay(settings, ref.getDeliveryCount());
+        var isImmediate = DeliveryAttemptTracker.wasOnlyPrefetched(ref) || ignoreDelay;
+        var delay = isImmediate ? 0 : delay(settings, ref.getDeliveryCount());
         if (delay > 0 && tryPostpone(ref, delay)) {
             return false;
         }

@@ -18,6 +18,7 @@ public final class DeliveryAttemptTracker {
     private final BooleanSupplier isNodeEnding;
     private final Predicate<ProtonServerSenderContext> failedAtFirst;
     private final Predicate<ServerConsumer> showsFlag;
+    private final Predicate<ServerConsumer> usesCoreApi;
 
     /**
      * Creates the tracker.
@@ -27,11 +28,15 @@ public final class DeliveryAttemptTracker {
      * @param failedAtFirst whether an AMQP client disconnected abruptly while it may have been processing its first
      *     message
      * @param showsFlag whether a consumer gets the {@link RedeliveredFlag} on a message without an attempt
+     * @param usesCoreApi whether a consumer belongs to a core client without JMS, which can roll back a message that it has
+     *     received and not acknowledged
      */
     public DeliveryAttemptTracker(
             BooleanSupplier isNodeEnding,
             Predicate<ProtonServerSenderContext> failedAtFirst,
-            Predicate<ServerConsumer> showsFlag) {
+            Predicate<ServerConsumer> showsFlag,
+            Predicate<ServerConsumer> usesCoreApi) {
+        this.usesCoreApi = usesCoreApi;
         this.showsFlag = showsFlag;
         this.isNodeEnding = isNodeEnding;
         this.failedAtFirst = failedAtFirst;
@@ -57,7 +62,19 @@ public final class DeliveryAttemptTracker {
     void onRelease(ServerConsumer consumer, MessageReference ref, boolean failed) {
         if (!countsAsAttempt(consumer, ref, failed)) {
             ref.decrementDeliveryCount();
+            if (!failed && usesCoreApi.test(consumer)) {
+                ref.setProtocolData(Release.class, Release.UNREPORTED);
+            }
         }
+    }
+
+    /** Returns whether a released message is known not to have reached an application. Must be called once for each release. */
+    public static boolean wasOnlyPrefetched(MessageReference ref) {
+        if (ref.getProtocolData(Release.class) == Release.UNREPORTED) {
+            ref.setProtocolData(Release.class, Release.HANDLED);
+            return false;
+        }
+        return ref.getDeliveryCount() == 0;
     }
 
     /** Returns the delivery count that the consumer gets to see. Must be called once for each delivery. */
@@ -81,5 +98,10 @@ public final class DeliveryAttemptTracker {
         return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
                 ? failedAtFirst.test(link)
                 : failed;
+    }
+
+    private enum Release {
+        UNREPORTED,
+        HANDLED
     }
 }

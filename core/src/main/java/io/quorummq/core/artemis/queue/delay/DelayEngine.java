@@ -195,6 +195,18 @@ public final class DelayEngine implements SendStep.Provider {
                 most);
     }
 
+    /** Moves the selected messages from buckets to the given queue now. They keep their due time for other queues. */
+    public CompletableFuture<Long> deliverNow(Queue queue, DelayedMessageFilter wanted) {
+        return search(
+                queue,
+                wanted,
+                found -> {
+                    scheduler.withdraw(found);
+                    mover.deliverEarly(found, queue.getID());
+                },
+                Math.max(1, index.count(queue.getID())));
+    }
+
     /**
      * Returns the messages that were {@linkplain #postpone postponed} after a delivery to their queue, without counting
      * that delivery. Messages that their producers have delayed stay in their buckets.

@@ -29,7 +29,6 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,13 +127,28 @@ final class DelayedMessageMover {
         settle(
                 batch,
                 waiting -> planner.plan(now, waiting.ticket(), waiting.ref().getMessage()),
-                now);
+                now,
+                Long.MAX_VALUE);
+    }
+
+    /** Delivers these messages to the given queue before they are due, and returns when that is durable. */
+    void deliverEarly(List<BucketEntry> messages, long queueId) {
+        var now = clock.millis();
+        Function<BucketEntry, DeliveryPlan> decide =
+                waiting -> planner.plan(now, waiting.ticket(), waiting.ref().getMessage(), id -> id == queueId);
+        try {
+            settle(messages, decide, now, now);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to deliver delayed messages of queue " + queueId + " early", e);
+        }
     }
 
     /** Removes the given queue from the destinations of these messages, and returns when that is durable. */
     void withdraw(List<BucketEntry> messages, long queueId) {
         try {
-            settle(messages, waiting -> planWithout(queueId, waiting.ticket()), clock.millis());
+            settle(messages, waiting -> planWithout(queueId, waiting.ticket()), clock.millis(), Long.MAX_VALUE);
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -149,13 +163,15 @@ final class DelayedMessageMover {
         return new DeliveryPlan(List.of(), stay, Map.of(queueId, MessageEnd.PURGED));
     }
 
-    private void settle(List<BucketEntry> messages, Function<BucketEntry, DeliveryPlan> decide, long now)
+    /** A delivered message becomes visible by the given time at the latest. */
+    private void settle(
+            List<BucketEntry> messages, Function<BucketEntry, DeliveryPlan> decide, long now, long visibleBy)
             throws Exception {
         inOneTransaction(tx -> {
             var plans = new ArrayList<DeliveryPlan>();
             for (var waiting : messages) {
                 var plan = decide.apply(waiting);
-                put(waiting, plan, now, tx);
+                put(waiting, plan, now, visibleBy, tx);
                 plans.add(plan);
             }
             for (var i = 0; i < messages.size(); i++) {
@@ -195,11 +211,12 @@ final class DelayedMessageMover {
         }
     }
 
-    private void put(BucketEntry waiting, DeliveryPlan plan, long now, Transaction tx) throws Exception {
+    private void put(BucketEntry waiting, DeliveryPlan plan, long now, long visibleBy, Transaction tx)
+            throws Exception {
         var ticket = waiting.ticket();
         var original = waiting.ref().getMessage();
         if (!plan.deliver().isEmpty()) {
-            deliver(plan.deliver(), original, ticket, tx);
+            deliver(plan.deliver(), original, ticket, Math.min(ticket.due(), visibleBy), tx);
         }
         if (!plan.stay().isEmpty()) {
             var rest = new DelayTicket(
@@ -241,7 +258,7 @@ final class DelayedMessageMover {
                 if (!plan.stay().isEmpty()) {
                     meter.recordMove();
                 } else if (!plan.deliver().isEmpty()) {
-                    meter.delivered(clock.millis() - ticket.due());
+                    meter.delivered(Math.max(0, clock.millis() - ticket.due()));
                 }
             }
         });
@@ -251,7 +268,8 @@ final class DelayedMessageMover {
         return server.getStorageManager();
     }
 
-    private void deliver(List<Destination> to, Message original, DelayTicket ticket, Transaction tx) throws Exception {
+    private void deliver(List<Destination> to, Message original, DelayTicket ticket, long due, Transaction tx)
+            throws Exception {
         for (var destination : to) {
             if (destination.drops()) {
                 throw new ActiveMQAddressFullException(
@@ -260,9 +278,10 @@ final class DelayedMessageMover {
         }
         var copy = copyOf(original);
         DelayTicket.detachFrom(copy);
-        if (copy instanceof AMQPMessage && copy.getScheduledDeliveryTime() > ticket.due()) {
-            // Earlier releases have stored some delays in their relative form, which would start again in every copy.
-            copy.setScheduledDeliveryTime(ticket.due());
+        if (copy.getScheduledDeliveryTime() > due) {
+            // The delivery is early, or an earlier release has stored a relative delay, which would start again in
+            // every copy.
+            copy.setScheduledDeliveryTime(due);
             MessageEncoding.update(copy);
         }
         to.forEach(destination -> destination.queue().ledger().expectFromBucket(copy.getMessageID(), tx));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
 import org.apache.activemq.artemis.api.core.Message;
 
 /**
@@ -63,6 +64,11 @@ final class DeliveryPlanner {
 
     /** Returns the action to take for the message at the given time. */
     DeliveryPlan plan(long now, DelayTicket ticket, Message message) {
+        return plan(now, ticket, message, id -> ticket.due() <= now);
+    }
+
+    /** Returns the action to take at the given time if the message is due for the selected queues. */
+    DeliveryPlan plan(long now, DelayTicket ticket, Message message, LongPredicate isDue) {
         var deliver = new ArrayList<Destination>();
         var stay = new ArrayList<Long>();
         var ends = new HashMap<Long, MessageEnd>();
@@ -75,7 +81,7 @@ final class DeliveryPlanner {
                 } else {
                     ends.put(destination.queue().getID(), MessageEnd.RETENTION);
                 }
-            } else if (ticket.due() <= now) {
+            } else if (isDue.test(destination.queue().getID())) {
                 deliver.add(destination);
             } else {
                 stay.add(destination.queue().getID());

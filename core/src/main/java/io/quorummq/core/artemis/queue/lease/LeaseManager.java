@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.journal.IOCompletion;
+import org.apache.activemq.artemis.core.persistence.impl.journal.DummyOperationContext;
 import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -159,6 +160,24 @@ public final class LeaseManager {
         // Store the count durably, as Artemis does for unpaged messages, so that a client can rely on it once the
         // rollback is confirmed.
         journal.store(queue.getID(), lease, known.isEmpty(), true, currentCompletion());
+    }
+
+    /** Ends the redelivery delay of a message that is not hidden, if it has one. */
+    public void endDelay(MessageReference ref) throws Exception {
+        var known = table.lease(ref.getMessageID()).filter(lease -> lease.visibleAt() > gate.now());
+        if (known.isPresent()) {
+            var old = known.get();
+            var lease = new Lease(
+                    old.recordId(),
+                    ref.getMessageID(),
+                    ref.isPaged(),
+                    Lease.NO_HANDLE,
+                    0,
+                    old.receiveCount(),
+                    old.firstReceived());
+            table.updateLease(lease);
+            journal.store(queue.getID(), lease, false, false, DummyOperationContext.getInstance());
+        }
     }
 
     /**

@@ -29,6 +29,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.queue.catalog.AbandonedTemporaryAddresses;
 import io.quorummq.core.artemis.queue.catalog.DeclaredQueueReconciler;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
@@ -68,7 +69,6 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.api.core.client.ClientSession;
 import org.apache.activemq.artemis.core.config.BridgeConfiguration;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
@@ -531,7 +531,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         var session = getSessionByID(consumer.getSessionName());
         return session != null
                 && session.getRemotingConnection() instanceof CoreRemotingConnection
-                && session.getMetaData(ClientSession.JMS_SESSION_IDENTIFIER_PROPERTY) == null;
+                && !DeletionRules.isJmsConnection(this, session.getConnectionID());
     }
 
     /** Returns the tracker of core consumers whose queue was deleted. */

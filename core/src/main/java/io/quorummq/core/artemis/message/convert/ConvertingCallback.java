@@ -126,6 +126,8 @@ public final class ConvertingCallback implements SessionCallback {
         var isTried = session.updateDeliveryCountAfterCancel(consumer, ref, failed);
         if (failed || isTried || !orderly.appliesTo(consumer)) {
             RedeliveredFlag.set(ref);
+        } else if (!orderly.isSessionClosing()) {
+            attempts.onReturn(consumer, ref);
         }
         attempts.onRelease(consumer, ref, failed || isTried);
         return true;

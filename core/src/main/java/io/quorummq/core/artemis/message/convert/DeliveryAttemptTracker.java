@@ -14,6 +14,7 @@ import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContex
  */
 public final class DeliveryAttemptTracker {
     private static final String TRIED = "quorummq-tried";
+    private static final String CORE_API = "quorummq-core-api";
 
     private final BooleanSupplier isNodeEnding;
     private final Predicate<ProtonServerSenderContext> failedAtFirst;
@@ -62,9 +63,16 @@ public final class DeliveryAttemptTracker {
     void onRelease(ServerConsumer consumer, MessageReference ref, boolean failed) {
         if (!countsAsAttempt(consumer, ref, failed)) {
             ref.decrementDeliveryCount();
-            if (!failed && usesCoreApi.test(consumer)) {
-                ref.setProtocolData(Release.class, Release.UNREPORTED);
-            }
+        }
+    }
+
+    /** Notes that the client of an open session has returned a message, which its application may have received. */
+    void onReturn(ServerConsumer consumer, MessageReference ref) {
+        if (consumer.getAttachment(CORE_API) == null) {
+            consumer.addAttachment(CORE_API, usesCoreApi.test(consumer));
+        }
+        if (Boolean.TRUE.equals(consumer.getAttachment(CORE_API))) {
+            ref.setProtocolData(Release.class, Release.UNREPORTED);
         }
     }
 

@@ -44,6 +44,10 @@ public final class OrderlyRelease {
         isSessionClosing = true;
     }
 
+    boolean isSessionClosing() {
+        return isSessionClosing;
+    }
+
     /** Returns false for STOMP and MQTT, whose clients never tell prefetched messages from received ones. */
     boolean appliesTo(ServerConsumer consumer) {
         if (consumer.getProtocolContext() instanceof ProtonServerSenderContext context) {

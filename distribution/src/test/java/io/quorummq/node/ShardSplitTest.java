@@ -113,7 +113,8 @@ final class ShardSplitTest {
                 .containsExactly(1);
         assertThat(filesOf(cluster, 1))
                 .filteredOn(file -> file.startsWith("cluster/"))
-                .containsExactlyInAnyOrder("cluster/configuration", "cluster/history", "cluster/split");
+                .containsExactlyInAnyOrder(
+                        "cluster/configuration", "cluster/history", "cluster/split", "cluster/write-gaps");
         assertThat(pagedAddresses(cluster, 0)).containsExactlyInAnyOrder("globex.history", "history");
         assertThat(pagedAddresses(cluster, 1)).containsExactly("acme.history");
     }

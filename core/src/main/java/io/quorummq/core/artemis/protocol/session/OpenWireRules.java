@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
+import io.quorummq.core.artemis.security.DelegatedLogin;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -50,6 +51,9 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
     /** Artemis ignores the option {@code consumer.exclusive}, which has no effect on a topic. */
     @Override
     public int consumerPriority(int requested) throws ReflectiveOperationException {
+        if (connection instanceof DelegatedLogin) {
+            return requested; // The client's own shard has chosen it.
+        }
         var command = call(call(connection, "getContext"), "getLastCommand");
         var isExclusive = command != null
                 && command.getClass().getSimpleName().equals("ConsumerInfo")

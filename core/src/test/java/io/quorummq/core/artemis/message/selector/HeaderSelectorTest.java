@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a selector picks the same messages for a queue's consumer and for every kind of subscription. */
-public final class HeaderSelectorTest {
+final class HeaderSelectorTest {
     private static final long PATIENCE = 10_000;
     private static final String LAST = "last";
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the bare message arrives byte for byte, although the broker changes its header and annotations (AMQP 1.0, 3.2). */
-public final class BareMessageTest {
+final class BareMessageTest {
     private static final HexFormat HEX = HexFormat.of();
 
     /** Proton would encode the list and the map with 32-bit sizes, and the long number in one byte. */

@@ -5,7 +5,6 @@ import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.convert.OrderlyRelease;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
-import io.quorummq.core.artemis.security.xa.XaErrors.Completion;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +25,8 @@ public final class OpenWireCallerTracker {
     private static final String NOBODY = "";
 
     /** The keys are the types of {@code TransactionInfo}. */
-    private static final Map<Integer, Completion> COMPLETIONS =
-            Map.of(2, Completion.ONE_PHASE_COMMIT, 3, Completion.TWO_PHASE_COMMIT, 4, Completion.ROLLBACK);
+    private static final Map<Integer, XaCompletion> COMPLETIONS =
+            Map.of(2, XaCompletion.ONE_PHASE_COMMIT, 3, XaCompletion.TWO_PHASE_COMMIT, 4, XaCompletion.ROLLBACK);
 
     private static final ThreadLocal<@Nullable Command> LAST = new ThreadLocal<>();
 
@@ -107,7 +106,7 @@ public final class OpenWireCallerTracker {
     }
 
     /** Returns how the command that this thread is executing completes its transaction, or null if it does not. */
-    public @Nullable Completion currentCompletion() {
+    public @Nullable XaCompletion currentCompletion() {
         var command = current();
         return command == null ? null : command.completion;
     }
@@ -120,5 +119,5 @@ public final class OpenWireCallerTracker {
     private record Command(
             SecurityAuth client,
             @Nullable OperationContext context,
-            @Nullable Completion completion) {}
+            @Nullable XaCompletion completion) {}
 }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.security.xa;
 
 import io.quorummq.core.artemis.extension.InternalBranch;
+import io.quorummq.core.artemis.security.XaCompletion;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,7 +29,7 @@ public record SessionResourceManager(
         DeferredResponses answers,
         XaOwnerRegistry owners,
         @Nullable String user,
-        XaErrors.@Nullable Completion completion)
+        @Nullable XaCompletion completion)
         implements ResourceManager {
     @Override
     public List<Xid> getInDoubtTransactions() {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security.xa;
 
+import io.quorummq.core.artemis.security.XaCompletion;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
@@ -13,13 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class XaErrors {
     private XaErrors() {}
 
-    /** The request with which a client completes a branch. */
-    public enum Completion {
-        ONE_PHASE_COMMIT,
-        TWO_PHASE_COMMIT,
-        ROLLBACK
-    }
-
     /** Rejects a one-phase commit of a prepared branch, and a two-phase commit of an unprepared one. */
     public static void checkPhase(@Nullable Transaction branch, boolean isOnePhase) throws ActiveMQXAException {
         if (branch != null && branch.getState() == (isOnePhase ? State.PREPARED : State.ACTIVE)) {
@@ -31,13 +25,13 @@ public final class XaErrors {
     }
 
     /** Checks an OpenWire request. The cause of the unchecked exception is the error for the client. */
-    static void check(Completion request, Xid xid, @Nullable Transaction branch, ResourceManager resources) {
+    static void check(XaCompletion request, Xid xid, @Nullable Transaction branch, ResourceManager resources) {
         try {
             if (branch == null) {
                 throw missing(xid, resources);
             }
-            if (request != Completion.ROLLBACK) {
-                checkPhase(branch, request == Completion.ONE_PHASE_COMMIT);
+            if (request != XaCompletion.ROLLBACK) {
+                checkPhase(branch, request == XaCompletion.ONE_PHASE_COMMIT);
             }
         } catch (ActiveMQXAException e) {
             throw new IllegalStateException(e.getMessage(), e);

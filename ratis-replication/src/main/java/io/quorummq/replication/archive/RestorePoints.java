@@ -2,11 +2,14 @@
 package io.quorummq.replication.archive;
 
 import io.quorummq.core.file.FileFailure;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.backup.BackupFiles;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.ScheduledBackup;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,12 +34,18 @@ public final class RestorePoints {
     /** The shards of a running cluster are read at slightly different moments. */
     private static final long SKEW_MILLIS_MAX = 2000;
 
+    /** An archive that is being written gets a record at least once a second. */
+    private static final Duration WRITER_WAIT_MAX = Duration.ofSeconds(5);
+
+    private static final Duration WRITER_POLL_PERIOD = Duration.ofMillis(500);
+
     private final UUID cluster;
     private final List<StoredArchive> archives;
     private final NavigableMap<Path, BackupMetadata> backups;
     private final Map<Path, Optional<RestorePath>> verified = new HashMap<>();
     private final Set<String> defects;
     private final List<String> remarks;
+    private final Poller poller;
 
     /** Times that can be restored, including both ends. */
     public record Period(Instant from, Instant until) {}
@@ -54,7 +63,9 @@ public final class RestorePoints {
             List<StoredArchive> archives,
             NavigableMap<Path, BackupMetadata> backups,
             Collection<String> defects,
-            List<String> remarks) {
+            List<String> remarks,
+            Poller poller) {
+        this.poller = poller;
         this.remarks = remarks;
         this.cluster = cluster;
         this.archives = archives;
@@ -300,8 +311,37 @@ public final class RestorePoints {
         return notes;
     }
 
-    private PointInTimeRestore restore(RestorePath path, long millis, List<String> notes) {
+    /**
+     * Waits until the archives are complete up to a time. Before that, one that is being written can receive earlier
+     * writes, and a later restore of the same time would give another node other files.
+     */
+    private RestorePath awaitWriter(RestorePath path, long millis) throws IOException {
+        try {
+            return poller.poll(
+                    WRITER_WAIT_MAX,
+                    WRITER_POLL_PERIOD,
+                    () -> {
+                        for (var archive : archives) {
+                            archive.refresh();
+                        }
+                        return follow(path, millis);
+                    },
+                    reached -> reached.completeMillis() >= millis || archives.isEmpty());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for the archive");
+        }
+    }
+
+    private PointInTimeRestore restore(RestorePath planned, long millis, List<String> notes) throws IOException {
+        var hasGrown = !awaitWriter(planned, millis).equals(planned);
+        var path = hasGrown ? bestPath(millis).orElse(planned) : planned;
         var warnings = new ArrayList<>(withDefects(notes));
+        if (hasGrown && path.completeMillis() < millis) {
+            warnings.add("the archive is being written, and is complete only up to "
+                    + Instant.ofEpochMilli(path.completeMillis())
+                    + ". For a cluster, restore that time on every node, or use one copy of the directory");
+        }
         var certain = path.completeMillis() + SKEW_MILLIS_MAX;
         if (millis > certain) {
             var silent = IntStream.range(0, path.indexes().size())

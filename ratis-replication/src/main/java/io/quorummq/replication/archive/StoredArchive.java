@@ -24,10 +24,11 @@ final class StoredArchive {
     private static final Logger LOG = LoggerFactory.getLogger(StoredArchive.class);
 
     private final Path directory;
-    private final List<ArchiveSegment> segments;
-    private final List<ShardBase> bases;
+    private final UUID cluster;
     private final Map<ArchiveSegment, Optional<ArchivePosition>> starts = new HashMap<>();
     private final Map<ShardBase, Optional<String>> baseDefects = new HashMap<>();
+    private List<ArchiveSegment> segments = List.of();
+    private List<ShardBase> bases = List.of();
 
     /**
      * What a part of an archive holds.
@@ -38,6 +39,12 @@ final class StoredArchive {
 
     StoredArchive(Path directory, UUID cluster) throws IOException {
         this.directory = directory;
+        this.cluster = cluster;
+        refresh();
+    }
+
+    /** Lists the files, of which an archive that is being written gets more. */
+    void refresh() throws IOException {
         segments = ArchiveSegment.in(directory, cluster);
         bases = ShardBase.in(directory);
     }

@@ -3,8 +3,10 @@ package io.quorummq.replication.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.backup.WriteGuard;
 import io.quorummq.replication.consensus.CommittedEntry;
 import io.quorummq.replication.store.Entry;
@@ -29,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -196,11 +200,42 @@ final class ArchiveTest {
             log.append(new LogBatch(List.of(entry(0, 2, 60_000, Map.of())), 0, false, 0, Set.of()));
         }
 
-        var latest =
-                new BackupCatalog(directory.resolve("archive")).ofOnlyCluster().latest();
+        var latest = points(() -> {}).latest();
 
         assertThat(restore(latest.time().toEpochMilli())).containsExactly("c", "");
         assertThat(latest.warnings()).singleElement().asString().contains("missing from shard 1,");
+    }
+
+    @Test
+    void latestOfAGrowingArchiveHasTheFilesThatItsTimeGivesLater() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(tail(100, entry(0, 2, 300, Map.of())));
+
+            var latest = points(() -> {
+                        nanos += Duration.ofDays(1).toNanos();
+                        log.append(tail(200, entry(1, 2, 150, Map.of())));
+                        log.append(tail(500, entry(1, 3, 250, Map.of()), entry(0, 3, 400, Map.of())));
+                    })
+                    .latest();
+
+            assertThat(restore(latest)).containsExactly("c", "cd");
+            assertThat(restore(latest.time().toEpochMilli())).containsExactly("c", "cd");
+            assertThat(latest.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void growingArchiveThatStaysIncompleteNamesTheTimeForACluster() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(tail(100, entry(0, 2, 300, Map.of())));
+
+            var planned = points(() -> log.append(tail(200))).at(Instant.ofEpochMilli(300));
+
+            assertThat(planned.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("is complete only up to " + Instant.ofEpochMilli(200));
+        }
     }
 
     @Test
@@ -282,11 +317,22 @@ final class ArchiveTest {
 
     /** Returns the letters of each shard at the given time. */
     private List<String> restore(long millis) throws IOException {
+        return restore(points(() -> {}).at(Instant.ofEpochMilli(millis)));
+    }
+
+    /** The writer acts whenever a restore waits for it. */
+    private RestorePoints points(ThrowingCallable writer) throws IOException {
+        var waited = new AtomicLong();
+        var poller = new Poller(waited::get, time -> {
+            waited.addAndGet(time.toNanos());
+            assertThatCode(writer).doesNotThrowAnyException();
+        });
+        return new BackupCatalog(directory.resolve("archive"), poller).ofOnlyCluster();
+    }
+
+    private List<String> restore(PointInTimeRestore planned) throws IOException {
         var target = Files.createTempDirectory(directory, "restored");
-        new BackupCatalog(directory.resolve("archive"))
-                .ofOnlyCluster()
-                .at(Instant.ofEpochMilli(millis))
-                .into(shard -> target.resolve("shard-" + shard));
+        planned.into(shard -> target.resolve("shard-" + shard));
         var letters = new ArrayList<String>();
         for (var shard = 0; shard < 2; shard++) {
             try (var store = Store.open(new LocalDisk(target.resolve("shard-" + shard)), StoreSettings.DEFAULT)) {

@@ -96,6 +96,12 @@ final class TortureIT {
         tortureAtLevelOf(test);
     }
 
+    @LongGroup.FaultsSpread
+    @Test
+    void guaranteesHoldForASpreadTenant(TestInfo test) throws IOException {
+        tortureAtLevelOf(test);
+    }
+
     @LongGroup.FaultsPlacement
     @Test
     void guaranteesHoldUnderReplicaMoves(TestInfo test) throws IOException {

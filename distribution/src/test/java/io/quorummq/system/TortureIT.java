@@ -68,7 +68,7 @@ final class TortureIT {
     }
 
     @Test
-    void guaranteesHoldUnderTheFourBasicFaults(TestInfo test) throws IOException {
+    void guaranteesHoldUnderTheBasicFaults(TestInfo test) throws IOException {
         tortureAtLevelOf(test);
     }
 

@@ -26,15 +26,15 @@ public final class BackupCatalog {
     private final Map<Path, String> unreadable = new TreeMap<>();
     private final Optional<UUID> named;
     private final Path directory;
-    private final Poller poller;
+    private final Poller.Sleeper sleeper;
 
     /** Reads the directory of the scheduled backups, or that around an archive, which then is the only one that is used. */
     public BackupCatalog(Path directory) throws IOException {
-        this(directory, Poller.SYSTEM);
+        this(directory, Poller.SYSTEM.sleeper());
     }
 
-    BackupCatalog(Path directory, Poller poller) throws IOException {
-        this.poller = poller;
+    BackupCatalog(Path directory, Poller.Sleeper sleeper) throws IOException {
+        this.sleeper = sleeper;
         this.directory = directory.normalize();
         named = StoredArchive.clusterOf(directory);
         try (var entries = Files.newDirectoryStream(
@@ -104,7 +104,7 @@ public final class BackupCatalog {
                         + " that the cluster lost when it went back in time. To restore them, name that archive");
             }
         }
-        return new RestorePoints(cluster, own, backups, unreadable.values(), remarks, poller);
+        return new RestorePoints(cluster, own, backups, unreadable.values(), remarks, sleeper);
     }
 
     /** A backup from after the archive's end may be of another history. */
@@ -120,7 +120,7 @@ public final class BackupCatalog {
                         "only " + directory + " and the backups before its end are used. Its parent directory has other"
                                 + " archives or later backups of this cluster")
                 : List.<String>of();
-        return new RestorePoints(cluster, List.of(archive), earlier, unreadable.values(), remarks, poller);
+        return new RestorePoints(cluster, List.of(archive), earlier, unreadable.values(), remarks, sleeper);
     }
 
     private List<Path> archivesOf(UUID cluster) {

@@ -34,10 +34,8 @@ public final class RestorePoints {
     /** The shards of a running cluster are read at slightly different moments. */
     private static final long SKEW_MILLIS_MAX = 2000;
 
-    /** An archive that is being written gets a record at least once a second. */
-    private static final Duration WRITER_WAIT_MAX = Duration.ofSeconds(5);
-
-    private static final Duration WRITER_POLL_PERIOD = Duration.ofMillis(500);
+    /** Longer than the pause between two records of an archive that is being written. */
+    private static final Duration WRITER_WAIT = Duration.ofSeconds(3);
 
     private final UUID cluster;
     private final List<StoredArchive> archives;
@@ -45,7 +43,7 @@ public final class RestorePoints {
     private final Map<Path, Optional<RestorePath>> verified = new HashMap<>();
     private final Set<String> defects;
     private final List<String> remarks;
-    private final Poller poller;
+    private final Poller.Sleeper sleeper;
 
     /** Times that can be restored, including both ends. */
     public record Period(Instant from, Instant until) {}
@@ -64,8 +62,8 @@ public final class RestorePoints {
             NavigableMap<Path, BackupMetadata> backups,
             Collection<String> defects,
             List<String> remarks,
-            Poller poller) {
-        this.poller = poller;
+            Poller.Sleeper sleeper) {
+        this.sleeper = sleeper;
         this.remarks = remarks;
         this.cluster = cluster;
         this.archives = archives;
@@ -94,6 +92,10 @@ public final class RestorePoints {
 
     /** Plans the restore of a time, or fails with the nearest times that can be restored. */
     public PointInTimeRestore at(Instant time) throws IOException {
+        if (archives.stream()
+                .anyMatch(archive -> Duration.between(archive.end(), time).abs().compareTo(WRITER_WAIT) < 0)) {
+            awaitWriters();
+        }
         var millis = time.toEpochMilli();
         var path = bestPath(millis);
         if (path.isPresent() && path.get().endMillis() >= millis) {
@@ -128,6 +130,7 @@ public final class RestorePoints {
             }
         });
         // The other nodes of the new cluster are given the time, and must get the same files.
+        awaitWriters();
         return restore(
                 bestPath(path.endMillis())
                         .filter(same -> same.endMillis() >= path.endMillis())
@@ -312,35 +315,29 @@ public final class RestorePoints {
     }
 
     /**
-     * Waits until the archives are complete up to a time. Before that, one that is being written can receive earlier
-     * writes, and a later restore of the same time would give another node other files.
+     * Lets the archives that are being written pass their present end. Until then they can receive earlier writes, so
+     * that a later restore of the same time would give another node other files.
      */
-    private RestorePath awaitWriter(RestorePath path, long millis) throws IOException {
+    private void awaitWriters() throws IOException {
+        if (archives.stream().noneMatch(StoredArchive::isOpen)) {
+            return;
+        }
         try {
-            return poller.poll(
-                    WRITER_WAIT_MAX,
-                    WRITER_POLL_PERIOD,
-                    () -> {
-                        for (var archive : archives) {
-                            archive.refresh();
-                        }
-                        return follow(path, millis);
-                    },
-                    reached -> reached.completeMillis() >= millis || archives.isEmpty());
+            sleeper.sleep(WRITER_WAIT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the archive");
         }
+        for (var archive : archives) {
+            archive.refresh();
+        }
     }
 
-    private PointInTimeRestore restore(RestorePath planned, long millis, List<String> notes) throws IOException {
-        var hasGrown = !awaitWriter(planned, millis).equals(planned);
-        var path = hasGrown ? bestPath(millis).orElse(planned) : planned;
+    private PointInTimeRestore restore(RestorePath path, long millis, List<String> notes) {
         var warnings = new ArrayList<>(withDefects(notes));
-        if (hasGrown && path.completeMillis() < millis) {
-            warnings.add("the archive is being written, and is complete only up to "
-                    + Instant.ofEpochMilli(path.completeMillis())
-                    + ". For a cluster, restore that time on every node, or use one copy of the directory");
+        if (millis > path.completeMillis() && archives.stream().anyMatch(StoredArchive::isOpen)) {
+            warnings.add("if the archive is still being written, the same time can give other nodes other files."
+                    + " For a cluster, copy the directory then, and restore this node and all others from the copy");
         }
         var certain = path.completeMillis() + SKEW_MILLIS_MAX;
         if (millis > certain) {

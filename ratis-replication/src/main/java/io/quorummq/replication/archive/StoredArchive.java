@@ -4,6 +4,7 @@ package io.quorummq.replication.archive;
 import io.quorummq.core.file.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ final class StoredArchive {
     private final Map<ShardBase, Optional<String>> baseDefects = new HashMap<>();
     private List<ArchiveSegment> segments = List.of();
     private List<ShardBase> bases = List.of();
+    private boolean isOpen;
 
     /**
      * What a part of an archive holds.
@@ -45,8 +47,18 @@ final class StoredArchive {
 
     /** Lists the files, of which an archive that is being written gets more. */
     void refresh() throws IOException {
-        segments = ArchiveSegment.in(directory, cluster);
-        bases = ShardBase.in(directory);
+        try {
+            segments = ArchiveSegment.in(directory, cluster);
+            bases = ShardBase.in(directory);
+            isOpen = segments.stream().map(ArchiveSegment::openFile).anyMatch(Files::exists);
+        } catch (NoSuchFileException e) {
+            LOG.debug("The retention has deleted an archive", e);
+        }
+    }
+
+    /** Returns whether the archive is being written, or its writer has crashed. */
+    boolean isOpen() {
+        return isOpen;
     }
 
     /** Returns the cluster of the first segment with an intact beginning, or empty without segments. Fails if none is intact. */

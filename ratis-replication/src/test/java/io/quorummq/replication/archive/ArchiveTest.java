@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.backup.WriteGuard;
 import io.quorummq.replication.consensus.CommittedEntry;
 import io.quorummq.replication.store.Entry;
@@ -31,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -203,7 +201,7 @@ final class ArchiveTest {
         var latest = points(() -> {}).latest();
 
         assertThat(restore(latest.time().toEpochMilli())).containsExactly("c", "");
-        assertThat(latest.warnings()).singleElement().asString().contains("missing from shard 1,");
+        assertThat(latest.warnings()).last().asString().contains("missing from shard 1,");
     }
 
     @Test
@@ -225,16 +223,17 @@ final class ArchiveTest {
     }
 
     @Test
-    void growingArchiveThatStaysIncompleteNamesTheTimeForACluster() throws IOException {
+    void timeAtTheEndOfAGrowingArchiveWaitsForItAndWarnsIfThatIsNotEnough() throws IOException {
         try (var log = consistentLog("archive")) {
             log.append(tail(100, entry(0, 2, 300, Map.of())));
 
-            var planned = points(() -> log.append(tail(200))).at(Instant.ofEpochMilli(300));
+            var stalled = points(() -> {}).at(Instant.ofEpochMilli(300));
+            var resumed = points(() -> log.append(tail(500, entry(1, 2, 150, Map.of()))))
+                    .at(Instant.ofEpochMilli(300));
 
-            assertThat(planned.warnings())
-                    .singleElement()
-                    .asString()
-                    .contains("is complete only up to " + Instant.ofEpochMilli(200));
+            assertThat(stalled.warnings()).singleElement().asString().contains("copy the directory");
+            assertThat(resumed.warnings()).isEmpty();
+            assertThat(restore(resumed)).containsExactly("c", "c");
         }
     }
 
@@ -322,12 +321,10 @@ final class ArchiveTest {
 
     /** The writer acts whenever a restore waits for it. */
     private RestorePoints points(ThrowingCallable writer) throws IOException {
-        var waited = new AtomicLong();
-        var poller = new Poller(waited::get, time -> {
-            waited.addAndGet(time.toNanos());
-            assertThatCode(writer).doesNotThrowAnyException();
-        });
-        return new BackupCatalog(directory.resolve("archive"), poller).ofOnlyCluster();
+        return new BackupCatalog(
+                        directory.resolve("archive"),
+                        time -> assertThatCode(writer).doesNotThrowAnyException())
+                .ofOnlyCluster();
     }
 
     private List<String> restore(PointInTimeRestore planned) throws IOException {

@@ -144,7 +144,7 @@ final class DamagedBackupsTest {
     }
 
     private RestorePoints points() throws IOException {
-        return new BackupCatalog(directory.resolve("backups")).ofOnlyCluster();
+        return new BackupCatalog(directory.resolve("backups"), time -> {}).ofOnlyCluster();
     }
 
     private List<String> restore(PointInTimeRestore planned) throws IOException {

@@ -102,7 +102,7 @@ final class TwoHistoriesTest {
     }
 
     private static PointInTimeRestore latest(Path directory) throws IOException {
-        return new BackupCatalog(directory).ofOnlyCluster().latest();
+        return new BackupCatalog(directory, time -> {}).ofOnlyCluster().latest();
     }
 
     private List<String> restore(PointInTimeRestore planned) throws IOException {

@@ -7,11 +7,15 @@ import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.node.restore.InstanceRestorer;
+import io.quorummq.replication.backup.BackupMetadata;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,11 +50,23 @@ public final class RestoreCommand implements Runnable {
                             + PointInTime.FORMS + ", or " + LATEST)
     private @Nullable String until;
 
+    @Option(
+            names = "--indexes",
+            paramLabel = "INDEX",
+            split = ",",
+            description = "With --until, the last log entry of each shard, as printed by the first node's restore."
+                    + " The restore gives exactly the same state, or fails")
+    private List<Long> indexes = new ArrayList<>();
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
+        if (!indexes.isEmpty() && (until == null || until.equals(LATEST))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--indexes needs --until with the time that the first node's restore printed");
+        }
         var target = home.home();
         if (!Files.exists(target.cluster())) {
             throw new ConfigurationException("no instance directory at " + target.directory()
@@ -58,28 +74,36 @@ public final class RestoreCommand implements Runnable {
         }
         var source = directory.toAbsolutePath().normalize();
         var restorer = InstanceRestorer.of(target);
-        var note = until == null
-                ? restorer.restoreBackup(source)
-                : restorer.restoreTime(
-                        source,
-                        time(until),
-                        warning -> spec.commandLine().getErr().println("warning: " + Terminal.printable(warning)));
         var out = spec.commandLine().getOut();
-        out.println("Restored the " + (until == null ? "backup taken at " : "state at ") + note.taken() + " into "
-                + target.directory());
+        if (until == null) {
+            printRestored("backup taken at ", restorer.restoreBackup(source));
+            out.println("Restore the same backup into every other node of this cluster before starting any of them.");
+            return;
+        }
+        var result = restorer.restoreTime(
+                source,
+                time(until),
+                indexes,
+                warning -> spec.commandLine().getErr().println("warning: " + Terminal.printable(warning)));
+        printRestored("state at ", result.state());
+        out.println("Restore every other node of this cluster with --until "
+                + result.state().taken() + " before starting any of them.");
+        out.println("Add --indexes "
+                + result.indexes().stream().map(String::valueOf).collect(Collectors.joining(","))
+                + " there, so that they get the same state even if the directory changes.");
+        out.println(
+                "Deliveries, pushes, bridges, expiry and retention start paused. Resume them with 'quorummq cluster resume'.");
+    }
+
+    private void printRestored(String subject, BackupMetadata note) {
+        var out = spec.commandLine().getOut();
+        out.println("Restored the " + subject + note.taken() + " into "
+                + home.home().directory());
         if (note.shards().size() > 1) {
             out.println("The cluster will have the " + note.shards().size() + " shards of the backup.");
         }
         out.println(
                 "Not restored: etc/ with broker.xml and the certificates, the plugins in lib/, the backup schedule, and a standby site.");
-        if (until == null) {
-            out.println("Restore the same backup into every other node of this cluster before starting any of them.");
-        } else {
-            out.println("Restore every other node of this cluster with --until " + note.taken()
-                    + " before starting any of them.");
-            out.println(
-                    "Deliveries, pushes, bridges, expiry and retention start paused. Resume them with 'quorummq cluster resume'.");
-        }
     }
 
     private @Nullable Instant time(String text) {

@@ -20,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +120,41 @@ final class PointInTimeRestoreTest {
                 restored.command("cluster", "resume");
                 assertThat(Queues.receive(client, "there")).hasSize(1);
             }
+        }
+    }
+
+    @Test
+    void nodesRestoredWithThePrintedOptionsWhileTheArchiveGrowsFormACluster() throws Exception {
+        var backups = Files.createDirectory(directory.resolve("backup"));
+        try (var restored = new ShardedCluster(directory.resolve("new"), 3, 1)) {
+            try (var cluster = archiving(backups)) {
+                var queues = new Queues(cluster);
+                queues.create("orders");
+                queues.send("orders", List.of("before"));
+                awaitArchived(cluster, moment());
+                var printed = Pattern.compile("(?s)--until (\\S+) .*--indexes (\\S+) ")
+                        .matcher(restore(restored, backups, "latest"));
+                assertThat(printed.find()).isTrue();
+                queues.send("orders", List.of("after"));
+
+                var until = "--until=" + printed.group(1);
+                var indexes = "--indexes=" + printed.group(2);
+                var source = backups.toString();
+                assertThat(restored.commandOn("n2", "restore", source, "--until=latest", indexes)
+                                .output())
+                        .contains("--indexes needs --until");
+                assertThat(restored.commandOn("n2", "restore", source, until, indexes + "0")
+                                .output())
+                        .contains("but the files lead to");
+                for (var node : List.of("n2", "n3")) {
+                    assertThat(restored.commandOn(node, "restore", source, until, indexes)
+                                    .exitCode())
+                            .isZero();
+                }
+            }
+
+            restored.start("n1", "n2", "n3");
+            assertThat(new Queues(restored).count("orders")).isOne();
         }
     }
 

@@ -36,13 +36,21 @@ public final class PointInTimeRestore {
 
     private final UUID cluster;
     private final RestorePath path;
-    private final long untilMillis;
+    private final RestoreTarget target;
     private final List<String> warnings;
 
-    PointInTimeRestore(UUID cluster, RestorePath path, long untilMillis, List<String> warnings) {
+    /**
+     * The result of a restore.
+     *
+     * @param state the restored state, as if it were a backup
+     * @param indexes the last entry of each shard in the source, with which another node can restore the same state
+     */
+    public record Result(BackupMetadata state, List<Long> indexes) {}
+
+    PointInTimeRestore(UUID cluster, RestorePath path, RestoreTarget target, List<String> warnings) {
         this.cluster = cluster;
         this.path = path;
-        this.untilMillis = untilMillis;
+        this.target = target;
         this.warnings = List.copyOf(warnings);
     }
 
@@ -53,16 +61,15 @@ public final class PointInTimeRestore {
 
     /** Returns the time that is restored. */
     public Instant time() {
-        return Instant.ofEpochMilli(untilMillis);
+        return Instant.ofEpochMilli(target.millis());
     }
 
     /**
      * Writes the stores of a new cluster, whose deliveries are paused.
      *
      * @param filesOfShard returns the absent directory of a shard's store; the caller deletes them after a failure
-     * @return the restored state, as if it were a backup
      */
-    public BackupMetadata into(IntFunction<Path> filesOfShard) throws IOException {
+    public Result into(IntFunction<Path> filesOfShard) throws IOException {
         var count = path.indexes().size();
         var stores = new ArrayList<Store>();
         try {
@@ -72,18 +79,25 @@ public final class PointInTimeRestore {
                 stores.add(Store.open(disk, StoreSettings.DEFAULT));
                 stores.get(shard).recover(-1);
             }
-            var indexes = stores.stream().map(store -> store.applied().index()).toList();
+            var indexes = indexesOf(stores);
             var stopped = new HashSet<Integer>();
             for (var replay : path.replays()) {
                 indexes = replay.forEachEntry(indexes, entry -> applyOrStop(entry, stores, stopped));
             }
-            var generation = Generation.latestOf(indexes).next();
+            var restored = indexesOf(stores);
+            if (!target.indexes().isEmpty() && !target.indexes().equals(restored)) {
+                throw new IOException("the indexes " + target.indexes() + " were requested, but the files lead to "
+                        + restored
+                        + " at " + time() + ". Use the time and the indexes that the first node's restore printed,"
+                        + " and a directory with the files that it read");
+            }
+            var generation = Generation.latestOf(restored).next();
             var states = new ArrayList<TableHash>();
             for (var shard = 0; shard < count; shard++) {
                 pause(stores.get(shard));
                 states.add(StoredBackup.beginGeneration(new LocalDisk(filesOfShard.apply(shard)), generation));
             }
-            return new BackupMetadata(cluster, states, time());
+            return new Result(new BackupMetadata(cluster, states, time()), restored);
         } catch (DamageException | FormatException | StoreFailureException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
@@ -91,10 +105,14 @@ public final class PointInTimeRestore {
         }
     }
 
-    /** A shard stops at its first entry that was written after the time, or that depends on such an entry. */
+    private static List<Long> indexesOf(List<Store> stores) {
+        return stores.stream().map(store -> store.applied().index()).toList();
+    }
+
+    /** A shard stops at its first entry that is beyond the target, or that depends on such an entry. */
     private void applyOrStop(ShippedEntry entry, List<Store> stores, Set<Integer> stopped) {
         if (stopped.contains(entry.shard())
-                || entry.millis() > untilMillis
+                || !target.includes(entry)
                 || stopped.stream()
                         .anyMatch(shard -> entry.dependencies().getOrDefault(shard, -1L)
                                 > stores.get(shard).applied().index())) {

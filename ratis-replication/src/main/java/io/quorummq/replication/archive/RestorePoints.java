@@ -37,6 +37,8 @@ public final class RestorePoints {
     /** Longer than the pause between two records of an archive that is being written. */
     private static final Duration WRITER_WAIT = Duration.ofSeconds(3);
 
+    private static final RestoreTarget END = new RestoreTarget(Long.MAX_VALUE);
+
     private final UUID cluster;
     private final List<StoredArchive> archives;
     private final NavigableMap<Path, BackupMetadata> backups;
@@ -75,7 +77,7 @@ public final class RestorePoints {
     public static boolean continues(Path archive, Path backup) throws IOException {
         var metadata = BackupMetadata.read(backup);
         return new StoredArchive(archive, metadata.cluster())
-                .extend(startAt(backup, metadata), 0, Long.MAX_VALUE)
+                .resume(startAt(backup, metadata))
                 .isPresent();
     }
 
@@ -90,16 +92,21 @@ public final class RestorePoints {
                 started.toEpochMilli());
     }
 
-    /** Plans the restore of a time, or fails with the nearest times that can be restored. */
-    public PointInTimeRestore at(Instant time) throws IOException {
+    /**
+     * Plans the restore of a time, or fails with the nearest times that can be restored.
+     *
+     * @param indexes those of another restore whose state is to be repeated exactly, or empty
+     */
+    public PointInTimeRestore at(Instant time, List<Long> indexes) throws IOException {
         if (archives.stream()
                 .anyMatch(archive -> Duration.between(archive.end(), time).abs().compareTo(WRITER_WAIT) < 0)) {
             awaitWriters();
         }
-        var millis = time.toEpochMilli();
-        var path = bestPath(millis);
+        var target = new RestoreTarget(time.toEpochMilli(), indexes);
+        var millis = target.millis();
+        var path = bestPath(target);
         if (path.isPresent() && path.get().endMillis() >= millis) {
-            return restore(path.get(), millis, List.of());
+            return restore(path.get(), target, List.of());
         }
         var next = nextStart(path.orElse(RestorePath.NOTHING), millis);
         var reason = path.map(found -> Instant.ofEpochMilli(found.endMillis()))
@@ -108,6 +115,7 @@ public final class RestorePoints {
                                         + ", because that time is beyond the retention, a file is missing or a shard was being copied")
                         .orElse("the restorable data ends at " + end))
                 .orElse("there is no backup from before that time"
+                        + (target.indexes().isEmpty() ? "" : " and the indexes " + target.indexes())
                         + next.map(from -> "; the oldest is from " + from).orElse(""));
         throw failure(
                 reason,
@@ -118,7 +126,7 @@ public final class RestorePoints {
 
     /** Plans the restore of the newest consistent state, with a warning for whatever later data it leaves out. */
     public PointInTimeRestore latest() throws IOException {
-        var path = bestPath(Long.MAX_VALUE)
+        var path = bestPath(END)
                 .orElseThrow(() -> failure(
                         "no backup is intact, and no archive has a copy of all shards", leftOut(RestorePath.NOTHING)));
         var warnings = new ArrayList<>(leftOut(path));
@@ -129,13 +137,13 @@ public final class RestorePoints {
                         + ", but is no scheduled backup of this cluster: restore it without --until");
             }
         });
-        // The other nodes of the new cluster are given the time, and must get the same files.
         awaitWriters();
+        var target = new RestoreTarget(path.endMillis());
         return restore(
-                bestPath(path.endMillis())
+                bestPath(target)
                         .filter(same -> same.endMillis() >= path.endMillis())
                         .orElse(path),
-                path.endMillis(),
+                target,
                 warnings);
     }
 
@@ -145,14 +153,13 @@ public final class RestorePoints {
         var newest = RestorePath.NOTHING;
         var starts = new ArrayList<RestorePath>();
         scheduled().keySet().forEach(backup -> intact(backup).ifPresent(starts::add));
-        archives.forEach(archive ->
-                archive.extend(RestorePath.NOTHING, 0, Long.MAX_VALUE).ifPresent(starts::add));
+        archives.forEach(archive -> archive.resume(RestorePath.NOTHING).ifPresent(starts::add));
         for (var start : starts) {
             var isCovered = periods.headMap(start.fromMillis(), true).values().stream()
                     .anyMatch(until -> until > start.endMillis());
             for (var path = isCovered ? null : start;
                     path != null;
-                    path = step(path, Long.MAX_VALUE).orElse(null)) {
+                    path = step(path, END).orElse(null)) {
                 periods.merge(path.fromMillis(), path.endMillis(), Math::max);
                 newest = path.endMillis() > newest.endMillis() ? path : newest;
             }
@@ -213,21 +220,24 @@ public final class RestorePoints {
         });
     }
 
-    /** Returns the path that comes closest to a time, from an intact backup before it or from an archive's own copies. */
-    private Optional<RestorePath> bestPath(long millis) {
-        var closeness = Comparator.comparingLong((RestorePath path) -> Math.min(path.endMillis(), millis))
+    /** Returns the path that comes closest to a target, from an intact backup before it or from an archive's own copies. */
+    private Optional<RestorePath> bestPath(RestoreTarget target) {
+        var millis = target.millis();
+        var closeness = Comparator.comparing(target::isReachedBy)
+                .thenComparingLong(path -> Math.min(path.endMillis(), millis))
                 .thenComparingLong(RestorePath::completeMillis);
         var earlier = scheduled().descendingMap().entrySet().stream()
-                .filter(backup -> backup.getValue().taken().toEpochMilli() <= millis)
+                .filter(backup -> backup.getValue().taken().toEpochMilli() <= millis
+                        && target.canStartFrom(backup.getValue().indexes()))
                 .map(Map.Entry::getKey)
                 .iterator();
         Optional<RestorePath> best = Optional.empty();
         while (best.isEmpty() && earlier.hasNext()) {
-            best = intact(earlier.next()).map(start -> follow(start, millis));
+            best = intact(earlier.next()).map(start -> follow(start, target));
         }
         for (var archive : archives) {
-            if (best.isEmpty() || best.get().completeMillis() < millis) {
-                var alone = archive.extend(RestorePath.NOTHING, millis, millis).map(start -> follow(start, millis));
+            if (best.filter(target::isReachedBy).isEmpty()) {
+                var alone = archive.extend(RestorePath.NOTHING, target).map(start -> follow(start, target));
                 best = Stream.concat(best.stream(), alone.stream()).max(closeness);
             }
         }
@@ -237,7 +247,7 @@ public final class RestorePoints {
             var backup = earlier.next();
             var known = best.get();
             best = unverified(backup)
-                    .map(start -> follow(start, millis))
+                    .map(start -> follow(start, target))
                     .filter(path ->
                             closeness.compare(path, known) > 0 && intact(backup).isPresent())
                     .or(() -> Optional.of(known));
@@ -257,10 +267,10 @@ public final class RestorePoints {
         }
     }
 
-    private RestorePath follow(RestorePath start, long millis) {
+    private RestorePath follow(RestorePath start, RestoreTarget target) {
         var path = start;
-        while (path.completeMillis() < millis) {
-            var next = step(path, millis);
+        while (!target.isReachedBy(path)) {
+            var next = step(path, target);
             if (next.isEmpty()) {
                 break;
             }
@@ -270,10 +280,10 @@ public final class RestorePoints {
     }
 
     /** Continues with any archive that does so without a gap, or else with the one whose gap ends first. */
-    private Optional<RestorePath> step(RestorePath path, long millis) {
+    private Optional<RestorePath> step(RestorePath path, RestoreTarget target) {
         var afterGaps = new ArrayList<RestorePath>();
         for (var archive : archives) {
-            var next = archive.extend(path, millis, millis);
+            var next = archive.extend(path, target);
             if (next.isPresent() && next.get().fromMillis() == path.fromMillis()) {
                 return next;
             }
@@ -284,8 +294,7 @@ public final class RestorePoints {
 
     private Optional<Instant> nextStart(RestorePath path, long afterMillis) {
         var resumed = Stream.of(path, RestorePath.NOTHING)
-                .flatMap(start ->
-                        archives.stream().flatMap(archive -> archive.extend(start, 0, Long.MAX_VALUE).stream()))
+                .flatMap(start -> archives.stream().flatMap(archive -> archive.resume(start).stream()))
                 .map(RestorePath::fromMillis);
         return Stream.concat(
                         resumed,
@@ -302,8 +311,7 @@ public final class RestorePoints {
         for (var archive : archives) {
             var tail = archive.inspect(path.completeMillis(), backedUpIndexes());
             defects.addAll(tail.defects());
-            if (tail.latestMillis() > path.endMillis()
-                    && archive.extend(path, 0, Long.MAX_VALUE).isEmpty()) {
+            if (tail.latestMillis() > path.endMillis() && archive.resume(path).isEmpty()) {
                 notes.add(archive.directory() + " has later data, up to " + Instant.ofEpochMilli(tail.latestMillis())
                         + ", which is left out, because "
                         + (tail.defects().isEmpty()
@@ -315,8 +323,8 @@ public final class RestorePoints {
     }
 
     /**
-     * Lets the archives that are being written pass their present end. Until then they can receive earlier writes, so
-     * that a later restore of the same time would give another node other files.
+     * Lets the archives that are being written pass their present end. Until then they can receive earlier writes, which
+     * a later restore of the same time would include.
      */
     private void awaitWriters() throws IOException {
         if (archives.stream().noneMatch(StoredArchive::isOpen)) {
@@ -333,14 +341,11 @@ public final class RestorePoints {
         }
     }
 
-    private PointInTimeRestore restore(RestorePath path, long millis, List<String> notes) {
+    private PointInTimeRestore restore(RestorePath path, RestoreTarget target, List<String> notes) {
         var warnings = new ArrayList<>(withDefects(notes));
-        if (millis > path.completeMillis() && archives.stream().anyMatch(StoredArchive::isOpen)) {
-            warnings.add("if the archive is still being written, the same time can give other nodes other files."
-                    + " For a cluster, copy the directory then, and restore this node and all others from the copy");
-        }
         var certain = path.completeMillis() + SKEW_MILLIS_MAX;
-        if (millis > certain) {
+        // A path to given indexes ends with them, which says nothing about the rest of the archive.
+        if (target.millis() > certain && target.indexes().isEmpty()) {
             var silent = IntStream.range(0, path.indexes().size())
                     .filter(shard -> path.lastWrites().get(shard) <= certain)
                     .mapToObj(shard -> "shard " + shard)
@@ -351,7 +356,7 @@ public final class RestorePoints {
                             ? ", because the backup began then and no archive continues it"
                             : ", because the archive could not read all shards after that"));
         }
-        return new PointInTimeRestore(cluster, path, millis, warnings);
+        return new PointInTimeRestore(cluster, path, target, warnings);
     }
 
     private List<String> withDefects(List<String> notes) {

@@ -88,17 +88,22 @@ final class StoredArchive {
         return Instant.ofEpochMilli(inspect(Long.MAX_VALUE, List.of()).latestMillis());
     }
 
-    /**
-     * Continues a path with one uninterrupted period of this archive, if that brings it forward.
-     *
-     * @param untilMillis the time that is far enough
-     * @param fromMax the latest time at which the period may begin
-     */
-    Optional<RestorePath> extend(RestorePath path, long untilMillis, long fromMax) {
+    /** Continues a path to the next consistent state of this archive, however late that is. */
+    Optional<RestorePath> resume(RestorePath path) {
+        return extend(path, any -> true, Long.MAX_VALUE);
+    }
+
+    /** Continues a path toward a target with one uninterrupted period of this archive, if that brings it forward. */
+    Optional<RestorePath> extend(RestorePath path, RestoreTarget target) {
+        return extend(path, target::isReachedBy, target.millis());
+    }
+
+    /** The period must begin by {@code fromMax}. */
+    private Optional<RestorePath> extend(RestorePath path, Predicate<RestorePath> isFarEnough, long fromMax) {
         // A later segment could begin at the same indexes by chance, in another history.
         var first =
                 lastThatBegins(start -> start.untilMillis() <= path.endMillis() && start.isCoveredBy(path.indexes()));
-        var extension = new Extension(path, untilMillis, fromMax);
+        var extension = new Extension(path, isFarEnough, fromMax);
         for (var place = first; place < segments.size(); place++) {
             var read = segments.subList(first, place + 1);
             try {
@@ -178,16 +183,16 @@ final class StoredArchive {
 
     private final class Extension {
         private final RestorePath path;
-        private final long untilMillis;
+        private final Predicate<RestorePath> isFarEnough;
         private final long fromMax;
         private final ReplayCursor cursor;
         private long fromMillis;
         private boolean isInterrupted;
         private @Nullable RestorePath longest;
 
-        Extension(RestorePath path, long untilMillis, long fromMax) {
+        Extension(RestorePath path, Predicate<RestorePath> isFarEnough, long fromMax) {
             this.path = path;
-            this.untilMillis = untilMillis;
+            this.isFarEnough = isFarEnough;
             this.fromMax = fromMax;
             cursor = new ReplayCursor(
                     path.indexes(), path.lastWrites(), base -> defectOf(base).isEmpty());
@@ -217,7 +222,7 @@ final class StoredArchive {
             if (cursor.isAt(position.indexes()) && (gainMillis > 0 || (gainMillis == 0 && hasMoved))) {
                 longest = path.then(cursor.replay(read, end), cursor.lastWrites(), fromMillis);
             }
-            return longest == null || longest.completeMillis() < untilMillis;
+            return longest == null || !isFarEnough.test(longest);
         }
 
         /** Only a later copy helps a shard that has missed entries. */

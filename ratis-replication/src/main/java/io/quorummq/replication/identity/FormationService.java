@@ -89,7 +89,8 @@ public final class FormationService implements PeerService {
             throw new PeerRejectedException(
                     "node " + label + " starts with " + describeInitialState(request.begins()) + ", but node "
                             + cluster.self() + " starts with " + describeInitialState(files.initialStateHash())
-                            + ": either all nodes of a new cluster must be restored from the same backup, or none");
+                            + ": either all nodes of a new cluster must be restored from the same backup, or none."
+                            + " For a point in time, give each the --until and --indexes that the first restore printed");
         }
         if (!formed.remember(request.member(), request.nonce())) {
             throw new PeerRejectedException(

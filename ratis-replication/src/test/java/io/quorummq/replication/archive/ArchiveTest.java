@@ -201,7 +201,7 @@ final class ArchiveTest {
         var latest = points(() -> {}).latest();
 
         assertThat(restore(latest.time().toEpochMilli())).containsExactly("c", "");
-        assertThat(latest.warnings()).last().asString().contains("missing from shard 1,");
+        assertThat(latest.warnings()).singleElement().asString().contains("missing from shard 1,");
     }
 
     @Test
@@ -223,17 +223,64 @@ final class ArchiveTest {
     }
 
     @Test
-    void timeAtTheEndOfAGrowingArchiveWaitsForItAndWarnsIfThatIsNotEnough() throws IOException {
+    void timeAtTheEndOfAGrowingArchiveWaitsForIt() throws IOException {
         try (var log = consistentLog("archive")) {
             log.append(tail(100, entry(0, 2, 300, Map.of())));
 
-            var stalled = points(() -> {}).at(Instant.ofEpochMilli(300));
             var resumed = points(() -> log.append(tail(500, entry(1, 2, 150, Map.of()))))
-                    .at(Instant.ofEpochMilli(300));
+                    .at(Instant.ofEpochMilli(300), List.of());
 
-            assertThat(stalled.warnings()).singleElement().asString().contains("copy the directory");
             assertThat(resumed.warnings()).isEmpty();
             assertThat(restore(resumed)).containsExactly("c", "c");
+        }
+    }
+
+    @Test
+    void indexesRepeatARestoreAfterMoreSegmentsWereCopied() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(tail(100, entry(0, 2, 300, Map.of())));
+            log.finish();
+        }
+        var first = resultOf(points(() -> {}).latest());
+        try (var log = open("archive")) {
+            log.append(tail(500, entry(1, 2, 150, Map.of())));
+            log.finish();
+        }
+
+        assertThat(restore("archive", 300, List.of())).isNotEqualTo(first);
+        assertThat(restore("archive", 300, first.indexes())).isEqualTo(first);
+    }
+
+    @Test
+    void indexesRepeatARestoreFromAnArchiveThatGotAWriteInFlightEarlierOrLater() throws IOException {
+        var inFlight = entry(1, 2, 150, Map.of());
+        try (var early = consistentLog("early");
+                var late = consistentLog("late")) {
+            early.append(tail(210, inFlight));
+            late.append(tail(200));
+            var with = restore("early", 200, List.of());
+            assertThatThrownBy(() -> restore("late", 200, with.indexes()))
+                    .hasMessageContaining("the indexes [1, 2] were requested, but the files lead to [1, 1]");
+
+            late.append(tail(60_000, inFlight));
+            var without = restore("late", 200, List.of());
+
+            assertThat(without.state().hash()).isNotEqualTo(with.state().hash());
+            assertThat(restore("late", 200, with.indexes())).isEqualTo(with);
+            assertThat(restore("early", 200, without.indexes())).isEqualTo(without);
+        }
+    }
+
+    @Test
+    void indexesOfNoConsistentStateAtThatTimeAreRejected() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(
+                    tail(500, entry(0, 2, 100, Map.of()), entry(1, 2, 110, Map.of(0, 2L)), entry(0, 3, 400, Map.of())));
+        }
+
+        for (var indexes :
+                List.of(List.of(1L, 2L), List.of(3L, 2L), List.of(0L, 1L), List.of(2L), List.of(2L, 2L, 2L))) {
+            assertThatThrownBy(() -> restore("archive", 200, indexes)).hasMessageContaining(indexes.toString());
         }
     }
 
@@ -316,7 +363,18 @@ final class ArchiveTest {
 
     /** Returns the letters of each shard at the given time. */
     private List<String> restore(long millis) throws IOException {
-        return restore(points(() -> {}).at(Instant.ofEpochMilli(millis)));
+        return restore(points(() -> {}).at(Instant.ofEpochMilli(millis), List.of()));
+    }
+
+    private PointInTimeRestore.Result restore(String archive, long millis, List<Long> indexes) throws IOException {
+        return resultOf(new BackupCatalog(directory.resolve(archive), time -> {})
+                .ofOnlyCluster()
+                .at(Instant.ofEpochMilli(millis), indexes));
+    }
+
+    private PointInTimeRestore.Result resultOf(PointInTimeRestore planned) throws IOException {
+        var target = Files.createTempDirectory(directory, "restored");
+        return planned.into(shard -> target.resolve("shard-" + shard));
     }
 
     /** The writer acts whenever a restore waits for it. */

@@ -167,8 +167,9 @@ final class BackupHistory {
 
     /** Restores into a temporary directory, and returns the text of each shard. */
     static List<String> restore(PointInTimeRestore planned, Path target) throws IOException {
-        var count =
-                planned.into(shard -> target.resolve("shard-" + shard)).shards().size();
+        var count = planned.into(shard -> target.resolve("shard-" + shard))
+                .indexes()
+                .size();
         var texts = new ArrayList<String>();
         while (texts.size() < count) {
             try (var stored = StoredBackup.open(LocalDisk.forReading(target.resolve("shard-" + texts.size())))) {

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -44,8 +45,13 @@ final class DamagedBackupsTest {
             var damage = new TreeMap<Path, Long>();
             try {
                 assertThat(points().coverage().problems()).isEmpty();
+                var time = Instant.ofEpochMilli(BackupHistory.millisOf(random.nextInt(history.states.size())));
+                var firstNode = resultAt(time, List.of());
                 for (var round = 0; round <= DAMAGES; round++) {
                     check(history, damage, random);
+                    if (firstNode.isPresent()) {
+                        assertThat(resultAt(time, firstNode.get().indexes())).isIn(firstNode, Optional.empty());
+                    }
                     damageOneFile(root, damage, random);
                 }
             } catch (AssertionError | IOException | RuntimeException e) {
@@ -129,18 +135,33 @@ final class DamagedBackupsTest {
         var periods = points().coverage().periods();
         for (var state = 0; state < history.states.size(); state++) {
             var time = Instant.ofEpochMilli(BackupHistory.millisOf(state));
-            if (periods.stream().anyMatch(period -> !time.isBefore(period.from()) && !time.isAfter(period.until()))) {
-                var planned = points().at(time);
+            if (covers(periods, time)) {
+                var planned = points().at(time, List.of());
                 if (random.nextInt(5) == 0) {
                     assertThat(restore(planned)).isEqualTo(history.textsOf(state));
                 }
             } else {
                 assertThat(reachable).as("states outside %s", periods).doesNotContain(state);
-                assertThatThrownBy(() -> points().at(time), "state %d", state)
+                assertThatThrownBy(() -> points().at(time, List.of()), "state %d", state)
                         .isInstanceOf(IOException.class)
                         .hasMessageContaining("backup --verify");
             }
         }
+    }
+
+    private static boolean covers(List<RestorePoints.Period> periods, Instant time) {
+        return periods.stream().anyMatch(period -> !time.isBefore(period.from()) && !time.isAfter(period.until()));
+    }
+
+    /** Restores a time if the files cover it. */
+    private Optional<PointInTimeRestore.Result> resultAt(Instant time, List<Long> indexes) throws IOException {
+        if (!canRestore() || !covers(points().coverage().periods(), time)) {
+            return Optional.empty();
+        }
+        var target = directory.resolve("restored");
+        var result = points().at(time, indexes).into(shard -> target.resolve("shard-" + shard));
+        FileTrees.delete(target);
+        return Optional.of(result);
     }
 
     private RestorePoints points() throws IOException {

@@ -54,7 +54,7 @@ final class TwoHistoriesTest {
         var latest = latest(root);
 
         assertThat(restore(latest)).containsExactly("acd");
-        assertThat(restore(new BackupCatalog(root).ofOnlyCluster().at(Instant.ofEpochMilli(millisOf(2)))))
+        assertThat(restore(new BackupCatalog(root).ofOnlyCluster().at(Instant.ofEpochMilli(millisOf(2)), List.of())))
                 .containsExactly("ac");
     }
 

@@ -12,6 +12,7 @@ import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.archive.BackupCatalog;
+import io.quorummq.replication.archive.PointInTimeRestore;
 import io.quorummq.replication.backup.BackupMetadata;
 import io.quorummq.replication.backup.InitialStateImport;
 import io.quorummq.replication.backup.Restore;
@@ -26,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
@@ -55,7 +57,11 @@ public final class InstanceRestorer {
      *     or corrupt; no partial copy is left behind
      */
     public BackupMetadata restoreBackup(Path backup) {
-        return restore(backup, () -> Restore.into(this::filesOf, backup, nextGeneration(backup)));
+        return restore(backup, () -> {
+            var metadata = Restore.into(this::filesOf, backup, nextGeneration(backup));
+            markRestored(metadata);
+            return metadata;
+        });
     }
 
     /** A substitute for a shard can be older than the shard's last recovery. It would be abandoned at the first start. */
@@ -74,15 +80,19 @@ public final class InstanceRestorer {
      *
      * @param directory the directory of the scheduled backups and the log archive
      * @param time null for the latest time that the archive reaches
+     * @param indexes those that the restore of another node has reported for the time, or empty
      * @param warnings is told of the files that cannot be used, and of the data that is left out
      */
-    public BackupMetadata restoreTime(Path directory, @Nullable Instant time, Consumer<String> warnings) {
+    public PointInTimeRestore.Result restoreTime(
+            Path directory, @Nullable Instant time, List<Long> indexes, Consumer<String> warnings) {
         return restore(directory, () -> {
             var points = new BackupCatalog(directory).ofOnlyCluster();
-            var planned = time == null ? points.latest() : points.at(time);
+            var planned = time == null ? points.latest() : points.at(time, indexes);
             planned.warnings().forEach(warnings);
             try {
-                return planned.into(this::filesOf);
+                var result = planned.into(this::filesOf);
+                markRestored(result.state());
+                return result;
             } catch (IOException | RuntimeException e) {
                 deleteFiles();
                 throw e;
@@ -90,13 +100,11 @@ public final class InstanceRestorer {
         });
     }
 
-    private BackupMetadata restore(Path source, Copier copier) {
+    private <T> T restore(Path source, Copier<T> copier) {
         var lock = InstanceDirectoryLock.of(home);
         try {
             deleteFiles();
-            var metadata = copier.copy();
-            markRestored(metadata);
-            return metadata;
+            return copier.copy();
         } catch (IOException e) {
             throw new ConfigurationException("cannot restore " + source + ": " + FileFailure.text(e), e);
         } finally {
@@ -175,7 +183,7 @@ public final class InstanceRestorer {
         return ShardId.of(cluster, Integer.toString(number));
     }
 
-    private interface Copier {
-        BackupMetadata copy() throws IOException;
+    private interface Copier<T> {
+        T copy() throws IOException;
     }
 }

@@ -49,7 +49,7 @@ final class StoredArchive {
     void refresh() throws IOException {
         try {
             segments = ArchiveSegment.in(directory, cluster);
-            bases = ShardBase.in(directory);
+            bases = ShardBase.in(directory).stream().map(base -> base.withTimeIn(directory)).toList();
             isOpen = segments.stream().map(ArchiveSegment::openFile).anyMatch(Files::exists);
         } catch (NoSuchFileException e) {
             LOG.debug("The retention has deleted an archive", e);
@@ -104,6 +104,10 @@ final class StoredArchive {
         var first =
                 lastThatBegins(start -> start.untilMillis() <= path.endMillis() && start.isCoveredBy(path.indexes()));
         var extension = new Extension(path, isFarEnough, fromMax);
+        // A copy shows the archive's history even if the segment with its record is lost.
+        if (bases.stream().anyMatch(base -> extension.cursor.isContradictedBy(base, path.fromMillis()))) {
+            return Optional.empty();
+        }
         for (var place = first; place < segments.size(); place++) {
             var read = segments.subList(first, place + 1);
             try {

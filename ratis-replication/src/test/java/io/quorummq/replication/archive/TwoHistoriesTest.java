@@ -59,6 +59,29 @@ final class TwoHistoriesTest {
     }
 
     @Test
+    void archiveWithoutItsFirstSegmentDoesNotContinueAnotherHistoryWithTheSameIndexes() throws IOException {
+        BackupHistory.backUp(root, 1, List.of(List.of(0, 1)));
+        var archive = root.resolve("archive-new");
+        var base = new ShardBase(0, 2, millisOf(2));
+        try (var log = new ArchiveLog(archive, CLUSTER, ArchivePosition.EMPTY, WriteGuard.NONE, () -> 0)) {
+            new BackupHistory.Origin(List.of(0, 2)).copyTo(new LocalDisk(base.directoryIn(archive)));
+            log.append(base);
+            log.append(new LogBatch(List.of(), millisOf(2), true, 0, Set.of()));
+            log.finish();
+        }
+        try (var log = new ArchiveLog(archive, CLUSTER, ArchivePosition.EMPTY, WriteGuard.NONE, () -> 0)) {
+            var entry = ShippedEntry.of(0, BackupHistory.entry(List.of(0, 2, 3), 2), null);
+            log.append(new LogBatch(List.of(entry), entry.millis(), true, 0, Set.of()));
+        }
+        new ArchiveSegment(archive, 1, CLUSTER).delete();
+
+        var latest = latest(root);
+
+        assertThat(restore(latest)).containsExactly("ab");
+        assertThat(latest.warnings()).singleElement().asString().contains("archive-new has later data");
+    }
+
+    @Test
     void namedArchiveRestoresItsOwnHistoryAndTheDirectoryPointsToIt() throws IOException {
         var first = BackupHistory.backUp(root, 0, List.of(List.of(0)));
         try (var old = archive("archive-old", first, List.of(0, 1))) {

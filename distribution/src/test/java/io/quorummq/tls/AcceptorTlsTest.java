@@ -16,6 +16,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.quorummq.WarningCapture;
 import io.quorummq.core.artemis.tls.AcceptorTls;
 import io.quorummq.node.monitoring.TlsMonitor;
 import io.quorummq.tls.TestAuthority.Identity;
@@ -47,7 +48,7 @@ final class AcceptorTlsTest {
     private final Identity second = authority.issue();
     private final NioEventLoopGroup threads = new NioEventLoopGroup(1);
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final TlsLogCapture log = new TlsLogCapture();
+    private final WarningCapture log = new WarningCapture("io.quorummq.node.monitoring");
     private Instant now = Instant.now();
     private final TlsMonitor monitor = new TlsMonitor("n1", () -> now);
     private int port;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.tls;
+package io.quorummq;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,32 +11,32 @@ import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.Property;
 
-/** Captures the warnings of the node's monitors. */
-final class TlsLogCapture implements AutoCloseable {
-    private static final String MONITORS = "io.quorummq.node.monitoring";
+/** Captures the warnings of a class or package. */
+public final class WarningCapture implements AutoCloseable {
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
-    private final Logger logger = (Logger) LogManager.getLogger(MONITORS);
-    private final AbstractAppender appender = new AbstractAppender("tls", null, null, true, Property.EMPTY_ARRAY) {
+    private final Logger logger;
+    private final AbstractAppender appender = new AbstractAppender("warnings", null, null, true, Property.EMPTY_ARRAY) {
         @Override
         public void append(LogEvent event) {
             lines.add(event.getMessage().getFormattedMessage());
         }
     };
 
-    TlsLogCapture() {
-        Configurator.setLevel(MONITORS, Level.WARN);
+    public WarningCapture(String name) {
+        logger = (Logger) LogManager.getLogger(name);
+        Configurator.setLevel(logger.getName(), Level.WARN);
         appender.start();
         logger.addAppender(appender);
     }
 
-    List<String> linesWith(String text) {
+    public List<String> linesWith(String text) {
         return lines.stream().filter(line -> line.contains(text)).toList();
     }
 
     @Override
     public void close() {
         logger.removeAppender(appender);
-        Configurator.setLevel(MONITORS, Level.ERROR);
+        Configurator.setLevel(logger.getName(), Level.ERROR);
     }
 }

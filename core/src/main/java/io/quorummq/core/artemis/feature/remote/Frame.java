@@ -26,6 +26,8 @@ sealed interface Frame {
     enum Outcome {
         /** It returns to its queue after the redelivery delay. */
         REDELIVER,
+        /** Like {@link #REDELIVER}, but it waits even without an attempt, because the client does not report attempts. */
+        REDELIVER_UNREPORTED,
         /** It returns to its queue at once. */
         RETURN,
         /** It returns to its queue, because an OpenWire client has taken it for a duplicate. */

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.remote;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
@@ -253,11 +254,15 @@ final class OwnerConsumer {
                 case REJECTED -> queue.sendToDeadLetterAddress(null, ref);
                 case EXPIRED -> queue.expire(ref, isDetached ? null : real, true);
                 case DUPLICATE -> OpenWireDuplicateBypass.requireNewId(ref);
+                case REDELIVER_UNREPORTED -> DeliveryAttemptTracker.markUnreported(ref);
                 default -> {}
             }
         }
         if (release.outcome() != Frame.Outcome.REJECTED && release.outcome() != Frame.Outcome.EXPIRED) {
-            cancel(refs, release.outcome() != Frame.Outcome.REDELIVER);
+            cancel(
+                    refs,
+                    release.outcome() != Frame.Outcome.REDELIVER
+                            && release.outcome() != Frame.Outcome.REDELIVER_UNREPORTED);
         }
     }
 

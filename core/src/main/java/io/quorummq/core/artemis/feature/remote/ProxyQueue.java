@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.Pair;
@@ -127,8 +129,15 @@ final class ProxyQueue extends QueueImpl {
     /** Leaves the decision to the owner. A rollback passes its messages to {@link #addSorted(List, boolean)} next. */
     @Override
     public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoresDelay) {
-        ((ProxyReference) ref).withOutcome(ignoresDelay ? Frame.Outcome.RETURN : Frame.Outcome.REDELIVER);
+        ((ProxyReference) ref).withOutcome(ignoresDelay ? Frame.Outcome.RETURN : redeliveryOf(ref));
         return new Pair<>(true, false);
+    }
+
+    private Frame.Outcome redeliveryOf(MessageReference ref) {
+        return DeliveryAttemptTracker.isUnreported(ref)
+                        && context.engine().level().allows(FeatureLevel.REDELIVERED_FLAG)
+                ? Frame.Outcome.REDELIVER_UNREPORTED
+                : Frame.Outcome.REDELIVER;
     }
 
     @Override

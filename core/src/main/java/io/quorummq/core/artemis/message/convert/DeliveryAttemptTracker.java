@@ -72,13 +72,22 @@ public final class DeliveryAttemptTracker {
             consumer.addAttachment(CORE_API, usesCoreApi.test(consumer));
         }
         if (Boolean.TRUE.equals(consumer.getAttachment(CORE_API))) {
-            ref.setProtocolData(Release.class, Release.UNREPORTED);
+            markUnreported(ref);
         }
+    }
+
+    /** Notes that the client has not said whether its application received a message that is being released. */
+    public static void markUnreported(MessageReference ref) {
+        ref.setProtocolData(Release.class, Release.UNREPORTED);
+    }
+
+    public static boolean isUnreported(MessageReference ref) {
+        return ref.getProtocolData(Release.class) == Release.UNREPORTED;
     }
 
     /** Returns whether a released message is known not to have reached an application. Must be called once for each release. */
     public static boolean wasOnlyPrefetched(MessageReference ref) {
-        if (ref.getProtocolData(Release.class) == Release.UNREPORTED) {
+        if (isUnreported(ref)) {
             ref.setProtocolData(Release.class, Release.HANDLED);
             return false;
         }

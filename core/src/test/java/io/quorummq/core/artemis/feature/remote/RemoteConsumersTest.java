@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
@@ -98,6 +99,31 @@ public final class RemoteConsumersTest {
                     .isEqualTo(bodies);
         }
         awaitCount(1, name, 0);
+    }
+
+    @Test
+    void rollbackOfTheCoreApiWaitsForTheRedeliveryDelay() throws Exception {
+        var name = "far.delayed-rollback";
+        var owner = shards.shard(1).server();
+        owner.getAddressSettingsRepository().addMatch(name, new AddressSettings().setRedeliveryDelay(100_000));
+        var login = TestEngine.CREDENTIAL;
+        try (var connection = connect(Protocol.CORE);
+                var locator = ActiveMQClient.createServerLocator(
+                        "tcp://127.0.0.1:" + shards.shard(0).port());
+                var sessions = locator.createSessionFactory();
+                var session =
+                        sessions.createSession(login.secretId(), login.secretKey(), false, true, false, false, 0)) {
+            ForwardingShards.send(connection.createSession(), name, List.of("again"));
+            awaitCount(1, name, 1);
+            var consumer = session.createConsumer(name);
+            session.start();
+            assertThat(consumer.receive(WAIT_MILLIS)).isNotNull();
+
+            session.rollback();
+
+            eventually(() ->
+                    assertThat(owner.locateQueue(name).getScheduledCount()).isOne());
+        }
     }
 
     @Test

@@ -411,6 +411,19 @@ final class OpenWireTest {
     }
 
     @Test
+    void consumerOfTheHighestPriorityGetsTheMessages() throws Exception {
+        var session = connection.createSession();
+        var name = name("preferred");
+        session.createConsumer(session.createQueue(name));
+        var preferred = session.createConsumer(session.createQueue(name + "?consumer.priority=10"));
+
+        send(session.createQueue(name), "a", "b");
+
+        assertThat(text(preferred.receive(PATIENCE))).isEqualTo("a");
+        assertThat(text(preferred.receive(PATIENCE))).isEqualTo("b");
+    }
+
+    @Test
     void oldestExclusiveConsumerGetsAllMessagesUntilItCloses() throws Exception {
         var session = connection.createSession();
         var name = name("exclusive");

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.archive;
 
-import io.quorummq.replication.store.StoreFailureException;
-import io.quorummq.replication.store.FormatException;
 import io.quorummq.replication.store.DamageException;
+import io.quorummq.replication.store.FormatException;
 import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.StoredBackup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,7 +38,11 @@ public record ShardBase(int shard, long index, long millis) implements ArchiveRe
     /** Adds the time from the copy's own manifest, if that is intact. */
     ShardBase withTimeIn(Path archive) {
         try {
-            return new ShardBase(shard, index, StoredBackup.summaryOf(LocalDisk.forReading(directoryIn(archive))).clockMillis());
+            return new ShardBase(
+                    shard,
+                    index,
+                    StoredBackup.summaryOf(LocalDisk.forReading(directoryIn(archive)))
+                            .clockMillis());
         } catch (DamageException | FormatException | StoreFailureException damaged) {
             return this;
         }

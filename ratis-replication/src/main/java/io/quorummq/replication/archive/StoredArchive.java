@@ -49,7 +49,9 @@ final class StoredArchive {
     void refresh() throws IOException {
         try {
             segments = ArchiveSegment.in(directory, cluster);
-            bases = ShardBase.in(directory).stream().map(base -> base.withTimeIn(directory)).toList();
+            bases = ShardBase.in(directory).stream()
+                    .map(base -> base.withTimeIn(directory))
+                    .toList();
             isOpen = segments.stream().map(ArchiveSegment::openFile).anyMatch(Files::exists);
         } catch (NoSuchFileException e) {
             LOG.debug("The retention has deleted an archive", e);

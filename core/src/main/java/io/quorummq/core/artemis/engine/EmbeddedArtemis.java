@@ -36,6 +36,7 @@ import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
+import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.DelayTargets;
@@ -336,6 +337,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 .reconnects()
                 .openWireInterceptor()
                 .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        new UnsupportedClassicFeatures().interceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());

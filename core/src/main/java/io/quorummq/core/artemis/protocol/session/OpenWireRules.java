@@ -68,7 +68,7 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
         return name.toString().startsWith(call(call(connection, "getContext"), "getConnectionId") + ":");
     }
 
-    private static Object call(Object target, String getter) throws ReflectiveOperationException {
+    static Object call(Object target, String getter) throws ReflectiveOperationException {
         return target.getClass().getMethod(getter).invoke(target);
     }
 }

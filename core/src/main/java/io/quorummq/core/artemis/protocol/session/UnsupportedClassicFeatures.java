@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.LogLimiter;
+import io.quorummq.core.artemis.message.OpenWire;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.BaseInterceptor;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns about consumers that use a feature of ActiveMQ Classic that Artemis ignores. They are not rejected, because their
+ * applications run on Artemis.
+ */
+public final class UnsupportedClassicFeatures {
+    private static final Logger LOG = LoggerFactory.getLogger(UnsupportedClassicFeatures.class);
+    private static final Pattern COMPLETE_ADVISORIES = Pattern.compile(
+            Pattern.quote(OpenWire.ADVISORY_PREFIX) + "(TempQueue|TempTopic|Connection|SlowConsumer\\..*)");
+
+    private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
+
+    /** Returns the interceptor of incoming commands, or an empty result if OpenWire is not installed. */
+    public Optional<BaseInterceptor<?>> interceptor() {
+        return OpenWire.interceptor((command, connection) -> {
+            if (command.getClass().getSimpleName().equals("ConsumerInfo")) {
+                inspect(command, connection);
+            }
+            return true;
+        });
+    }
+
+    private void inspect(Object consumer, RemotingConnection connection) throws ReflectiveOperationException {
+        var destination = OpenWireRules.call(consumer, "getDestination");
+        if (destination == null) {
+            return;
+        }
+        var parts = OpenWireRules.call(destination, "getCompositeDestinations") instanceof Object[] all
+                ? all
+                : new Object[] {destination};
+        for (var part : parts) {
+            for (var feature : Feature.values()) {
+                if (uses(feature, consumer, part) && warnings.allows(feature)) {
+                    LOG.warn(
+                            "The ActiveMQ Classic consumer of {} at {} uses an unsupported feature. {}",
+                            part,
+                            connection.getRemoteAddress(),
+                            feature.advice);
+                }
+            }
+        }
+    }
+
+    private static boolean uses(Feature feature, Object consumer, Object destination)
+            throws ReflectiveOperationException {
+        var name = String.valueOf(OpenWireRules.call(destination, "getPhysicalName"));
+        var isQueue = (boolean) OpenWireRules.call(destination, "isQueue");
+        return switch (feature) {
+            case WILDCARD_QUEUE ->
+                isQueue && (name.contains(">") || name.contains("*")) && !name.contains(".VirtualTopic.");
+            case ADVISORY ->
+                !isQueue
+                        && name.startsWith(OpenWire.ADVISORY_PREFIX)
+                        && !COMPLETE_ADVISORIES.matcher(name).matches();
+            case RETROACTIVE -> !isQueue && (boolean) OpenWireRules.call(consumer, "isRetroactive");
+            case PENDING_LIMIT -> !isQueue && (int) OpenWireRules.call(consumer, "getMaximumPendingMessageLimit") > 0;
+        };
+    }
+
+    private enum Feature {
+        WILDCARD_QUEUE("A wildcard queue gets copies of new messages, and does not drain the queues that it matches."
+                + " To consume from them, list their names with commas."),
+        ADVISORY("This advisory topic is silent or incomplete, and DestinationSource lists no existing destinations."
+                + " Use the REST API instead."),
+        RETROACTIVE("consumer.retroactive is ignored. The address setting retroactive-message-count applies instead."),
+        PENDING_LIMIT(
+                "consumer.maximumPendingMessageLimit is ignored. The address setting default-ring-size applies instead.");
+
+        private final String advice;
+
+        Feature(String advice) {
+            this.advice = advice;
+        }
+    }
+}

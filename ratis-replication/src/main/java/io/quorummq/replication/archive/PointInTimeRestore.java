@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -68,8 +69,9 @@ public final class PointInTimeRestore {
      * Writes the stores of a new cluster, whose deliveries are paused.
      *
      * @param filesOfShard returns the absent directory of a shard's store; the caller deletes them after a failure
+     * @param omissions is told if given indexes leave out more than the writes that were in flight
      */
-    public Result into(IntFunction<Path> filesOfShard) throws IOException {
+    public Result into(IntFunction<Path> filesOfShard, Consumer<String> omissions) throws IOException {
         var count = path.indexes().size();
         var stores = new ArrayList<Store>();
         try {
@@ -80,16 +82,21 @@ public final class PointInTimeRestore {
                 stores.get(shard).recover(-1);
             }
             var indexes = indexesOf(stores);
+            var shortened = new HashSet<Integer>();
             var stopped = new HashSet<Integer>();
             for (var replay : path.replays()) {
-                indexes = replay.forEachEntry(indexes, entry -> applyOrStop(entry, stores, stopped));
+                indexes = replay.forEachEntry(indexes, entry -> {
+                    applyOrStop(entry, stores, stopped);
+                    if (target.omits(entry) && shortened.add(entry.shard())) {
+                        omissions.accept("the indexes leave out the writes of shard " + entry.shard() + " from "
+                                + Instant.ofEpochMilli(entry.millis())
+                                + " on. To include them, restore the first node again without --indexes");
+                    }
+                });
             }
             var restored = indexesOf(stores);
             if (!target.indexes().isEmpty() && !target.indexes().equals(restored)) {
-                throw new IOException("the indexes " + target.indexes() + " were requested, but the files lead to "
-                        + restored
-                        + " at " + time() + ". Use the time and the indexes that the first node's restore printed,"
-                        + " and a directory with the files that it read");
+                throw new IOException(target.mismatch("lead to " + restored + " at " + time()));
             }
             var generation = Generation.latestOf(restored).next();
             var states = new ArrayList<TableHash>();

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * @param lastWrites the time of the last write of each shard
  * @param fromMillis the earliest time at which the replay may stop
  * @param completeMillis the time before which the state has every confirmed write
+ * @param assumptions what the files could not prove
  */
 record RestorePath(
         Optional<Path> backup,
@@ -19,8 +20,10 @@ record RestorePath(
         List<Long> indexes,
         List<Long> lastWrites,
         long fromMillis,
-        long completeMillis) {
-    static final RestorePath NOTHING = new RestorePath(Optional.empty(), List.of(), List.of(), List.of(), 0, 0);
+        long completeMillis,
+        List<String> assumptions) {
+    static final RestorePath NOTHING =
+            new RestorePath(Optional.empty(), List.of(), List.of(), List.of(), 0, 0, List.of());
 
     /** Returns the time that includes all writes. A shard without a leader keeps {@link #completeMillis} behind it. */
     long endMillis() {
@@ -34,6 +37,18 @@ record RestorePath(
                 replay.end().indexes(),
                 writes,
                 from,
-                replay.end().untilMillis());
+                replay.end().untilMillis(),
+                assumptions);
+    }
+
+    RestorePath assuming(String assumption) {
+        return new RestorePath(
+                backup,
+                replays,
+                indexes,
+                lastWrites,
+                fromMillis,
+                completeMillis,
+                Stream.concat(assumptions.stream(), Stream.of(assumption)).toList());
     }
 }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** Finds the times that the backups and archives of one cluster can restore, and says which data they cannot. */
 public final class RestorePoints {
     /** The shards of a running cluster are read at slightly different moments. */
-    private static final long SKEW_MILLIS_MAX = 2000;
+    static final long SKEW_MILLIS_MAX = 2000;
 
     /** Longer than the pause between two records of an archive that is being written. */
     private static final Duration WRITER_WAIT = Duration.ofSeconds(3);
@@ -89,7 +89,8 @@ public final class RestorePoints {
                 metadata.indexes(),
                 new BackupFiles(backup).lastWrites(),
                 metadata.taken().toEpochMilli(),
-                started.toEpochMilli());
+                started.toEpochMilli(),
+                List.of());
     }
 
     /**
@@ -105,6 +106,13 @@ public final class RestorePoints {
         var target = new RestoreTarget(time.toEpochMilli(), indexes);
         var millis = target.millis();
         var path = bestPath(target);
+        if (!indexes.isEmpty() && path.filter(target::isReachedBy).isEmpty()) {
+            throw failure(
+                    target.mismatch(path.map(found ->
+                                    "lead to " + found.indexes() + " at " + Instant.ofEpochMilli(found.endMillis()))
+                            .orElse("have no state with so few shards or entries")),
+                    List.of());
+        }
         if (path.isPresent() && path.get().endMillis() >= millis) {
             return restore(path.get(), target, List.of());
         }
@@ -115,7 +123,6 @@ public final class RestorePoints {
                                         + ", because that time is beyond the retention, a file is missing or a shard was being copied")
                         .orElse("the restorable data ends at " + end))
                 .orElse("there is no backup from before that time"
-                        + (target.indexes().isEmpty() ? "" : " and the indexes " + target.indexes())
                         + next.map(from -> "; the oldest is from " + from).orElse(""));
         throw failure(
                 reason,
@@ -343,6 +350,7 @@ public final class RestorePoints {
 
     private PointInTimeRestore restore(RestorePath path, RestoreTarget target, List<String> notes) {
         var warnings = new ArrayList<>(withDefects(notes));
+        warnings.addAll(path.assumptions());
         var certain = path.completeMillis() + SKEW_MILLIS_MAX;
         // A path to given indexes ends with them, which says nothing about the rest of the archive.
         if (target.millis() > certain && target.indexes().isEmpty()) {

@@ -36,6 +36,17 @@ record RestoreTarget(long millis, List<Long> indexes) {
                 && (indexes.isEmpty() || entry.index() <= ArchivePosition.indexOf(indexes, entry.shard()));
     }
 
+    /** Returns whether the indexes exclude a write that was no longer in flight at the time. */
+    boolean omits(ShippedEntry entry) {
+        return !includes(entry) && entry.millis() > 0 && entry.millis() < millis - RestorePoints.SKEW_MILLIS_MAX;
+    }
+
+    /** Describes that the indexes cannot be restored, given what the files do instead. */
+    String mismatch(String finding) {
+        return "the indexes " + indexes + " were requested, but the files " + finding
+                + ". Use the time and the indexes that the first node's restore printed, and the directory that it read";
+    }
+
     private static boolean isAtMost(List<Long> lower, List<Long> upper) {
         return IntStream.range(0, lower.size())
                 .allMatch(shard -> lower.get(shard) <= ArchivePosition.indexOf(upper, shard));

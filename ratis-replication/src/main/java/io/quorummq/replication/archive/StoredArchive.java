@@ -188,11 +188,12 @@ final class StoredArchive {
     }
 
     private final class Extension {
-        private final RestorePath path;
         private final Predicate<RestorePath> isFarEnough;
         private final long fromMax;
         private final ReplayCursor cursor;
+        private RestorePath path;
         private long fromMillis;
+        private boolean hasJoined;
         private boolean isInterrupted;
         private @Nullable RestorePath longest;
 
@@ -216,6 +217,14 @@ final class StoredArchive {
                 isInterrupted = true;
                 return longest == null && canResume(position);
             }
+            if (!hasJoined && record instanceof ArchivePosition && position.untilMillis() > path.endMillis()) {
+                path = path.assuming(
+                        directory + " has no records from " + Instant.ofEpochMilli(path.endMillis()) + " to "
+                                + Instant.ofEpochMilli(position.untilMillis())
+                                + ". Its log indexes show an idle cluster."
+                                + " If the cluster returned to an earlier disk in that period instead, restore the period's start");
+            }
+            hasJoined = true;
             var hasMoved = !cursor.isAt(path.indexes());
             if (isInterrupted && hasMoved) {
                 fromMillis = Math.max(fromMillis, cursor.latestMillis());

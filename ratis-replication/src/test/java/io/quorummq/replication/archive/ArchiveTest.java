@@ -42,6 +42,7 @@ final class ArchiveTest {
     @TempDir
     Path directory;
 
+    private final List<String> omissions = new ArrayList<>();
     private long nanos;
 
     @Test
@@ -272,6 +273,18 @@ final class ArchiveTest {
     }
 
     @Test
+    void indexesOfAnEarlierTimeAreReported() throws IOException {
+        try (var log = consistentLog("archive")) {
+            log.append(tail(
+                    60_000, entry(0, 2, 59_000, Map.of()), entry(1, 2, 1000, Map.of()), entry(1, 3, 2000, Map.of())));
+        }
+
+        restore("archive", 60_000, List.of(1L, 1L));
+
+        assertThat(omissions).singleElement().asString().contains("writes of shard 1 from 1970-01-01T00:00:01Z on");
+    }
+
+    @Test
     void indexesOfNoConsistentStateAtThatTimeAreRejected() throws IOException {
         try (var log = consistentLog("archive")) {
             log.append(
@@ -374,7 +387,7 @@ final class ArchiveTest {
 
     private PointInTimeRestore.Result resultOf(PointInTimeRestore planned) throws IOException {
         var target = Files.createTempDirectory(directory, "restored");
-        return planned.into(shard -> target.resolve("shard-" + shard));
+        return planned.into(shard -> target.resolve("shard-" + shard), omissions::add);
     }
 
     /** The writer acts whenever a restore waits for it. */
@@ -387,7 +400,7 @@ final class ArchiveTest {
 
     private List<String> restore(PointInTimeRestore planned) throws IOException {
         var target = Files.createTempDirectory(directory, "restored");
-        planned.into(shard -> target.resolve("shard-" + shard));
+        planned.into(shard -> target.resolve("shard-" + shard), omissions::add);
         var letters = new ArrayList<String>();
         for (var shard = 0; shard < 2; shard++) {
             try (var store = Store.open(new LocalDisk(target.resolve("shard-" + shard)), StoreSettings.DEFAULT)) {

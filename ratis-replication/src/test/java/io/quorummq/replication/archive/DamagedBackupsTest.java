@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,7 +160,7 @@ final class DamagedBackupsTest {
             return Optional.empty();
         }
         var target = directory.resolve("restored");
-        var result = points().at(time, indexes).into(shard -> target.resolve("shard-" + shard));
+        var result = points().at(time, indexes).into(shard -> target.resolve("shard-" + shard), Assertions::fail);
         FileTrees.delete(target);
         return Optional.of(result);
     }

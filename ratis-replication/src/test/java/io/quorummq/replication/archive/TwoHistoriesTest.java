@@ -79,6 +79,9 @@ final class TwoHistoriesTest {
 
         assertThat(restore(latest)).containsExactly("ab");
         assertThat(latest.warnings()).singleElement().asString().contains("archive-new has later data");
+
+        FileTrees.delete(base.directoryIn(archive));
+        assertThat(latest(root).warnings()).singleElement().asString().contains("returned to an earlier disk");
     }
 
     @Test

@@ -70,8 +70,9 @@ public final class UnsupportedClassicFeatures {
     }
 
     private enum Feature {
-        WILDCARD_QUEUE("A wildcard queue gets copies of new messages, and does not drain the queues that it matches."
-                + " To consume from them, list their names with commas."),
+        WILDCARD_QUEUE(
+                "Unless it belongs to a virtual topic, a wildcard queue gets copies of new messages, and does not drain the queues that it matches."
+                        + " To consume from them, list their names with commas."),
         ADVISORY("This advisory topic is silent or incomplete, and DestinationSource lists no existing destinations."
                 + " Use the REST API instead."),
         RETROACTIVE("consumer.retroactive is ignored. The address setting retroactive-message-count applies instead."),

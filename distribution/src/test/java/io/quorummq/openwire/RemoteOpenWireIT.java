@@ -17,7 +17,8 @@ final class RemoteOpenWireIT {
             OlderOpenWireClientTest.class,
             OpenWireFramesTest.class,
             OpenWireMessagesTest.class,
-            OpenWireTest.class);
+            OpenWireTest.class,
+            SuspendedXaTest.class);
 
     @ParameterizedTest
     @FieldSource("CLIENT_TESTS")

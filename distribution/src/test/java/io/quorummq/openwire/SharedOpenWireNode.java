@@ -3,6 +3,7 @@ package io.quorummq.openwire;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.queues.TestNode;
@@ -44,6 +45,10 @@ final class SharedOpenWireNode implements BeforeAllCallback {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    InstanceDirectory home() {
+        return node.home();
     }
 
     int port() {

@@ -4,16 +4,25 @@ package io.quorummq.openwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.cli.InProcessCommand;
+import io.quorummq.core.credential.Credential;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
+import jakarta.jms.XAConnectionFactory;
 import jakarta.jms.XASession;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.jms.management.JMSManagementHelper;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,12 +33,33 @@ final class XaErrorCodesTest {
     @RegisterExtension
     static final SharedOpenWireNode NODE = new SharedOpenWireNode();
 
+    private static final Credential OWNER = new Credential("xa-owner", "key");
+    private static final Credential OTHER = new Credential("xa-other", "key");
+
     private static XAConnection connect(String protocol) throws JMSException {
-        var credential = SharedOpenWireNode.CREDENTIAL;
-        return protocol.equals("core")
-                ? NODE.xa()
-                : ClassicClient.xaAt("tcp://127.0.0.1:" + NODE.port())
-                        .createXAConnection(credential.secretId(), credential.secretKey());
+        return connect(protocol, SharedOpenWireNode.CREDENTIAL);
+    }
+
+    private static XAConnection connect(String protocol, Credential login) throws JMSException {
+        var url = "tcp://127.0.0.1:" + NODE.port();
+        XAConnectionFactory factory =
+                protocol.equals("core") ? new ActiveMQXAConnectionFactory(url) : ClassicClient.xaAt(url);
+        return factory.createXAConnection(login.secretId(), login.secretKey());
+    }
+
+    @BeforeAll
+    static void addUsers() {
+        for (var user : List.of(OWNER, OTHER)) {
+            var added = InProcessCommand.run(
+                    NODE.home(), "credential", "add", user.secretId(), "--secret-key=key", "--send=xa-heuristic.#");
+            assertThat(added.exitCode()).as(added.output()).isZero();
+        }
+    }
+
+    private static List<Xid> recover(XAResource resource) throws XAException {
+        return Stream.of(resource.recover(XAResource.TMSTARTRSCAN))
+                .<Xid>map(XidImpl::new)
+                .toList();
     }
 
     private static Xid endedBranch(XASession session, String name) throws Exception {
@@ -66,13 +96,86 @@ final class XaErrorCodesTest {
         }
     }
 
+    /** OpenWire has not started this branch, like one that a new leader has loaded. */
+    @Test
+    void recoveredBranchIsUnknownAfterItsCompletionOverOpenWire() throws Exception {
+        try (var first = connect("core");
+                var second = connect("openwire")) {
+            var session = first.createXASession();
+            var xid = endedBranch(session, "xa-recovered");
+            session.getXAResource().prepare(xid);
+            var recovery = second.createXASession().getXAResource();
+
+            recovery.commit(xid, false);
+
+            assertFails(XAException.XAER_NOTA, () -> recovery.rollback(xid));
+            assertFails(XAException.XAER_NOTA, () -> recovery.commit(xid, false));
+        }
+    }
+
+    /** To the first connection, the rollback looks like a timeout. */
+    @Test
+    void resumingOverOpenWireDoesNotReviveABranchThatWasRolledBack() throws Exception {
+        try (var first = connect("openwire");
+                var second = connect("core")) {
+            var session = first.createXASession();
+            var resource = session.getXAResource();
+            var xid = endedBranch(session, "xa-revived");
+            second.createXASession().getXAResource().rollback(xid);
+
+            resource.start(xid, XAResource.TMRESUME);
+
+            assertFails(XAException.XAER_NOTA, () -> resource.end(xid, XAResource.TMSUCCESS));
+            assertFails(XAException.XAER_NOTA, () -> resource.commit(xid, true));
+        }
+    }
+
+    @Test
+    void suspendedBranchSurvivesARejectedRollback() throws Exception {
+        try (var connection = connect("core")) {
+            var resource = connection.createXASession().getXAResource();
+            var xid = new XidImpl(new byte[] {2}, 1, new byte[] {2});
+            resource.start(xid, XAResource.TMNOFLAGS);
+            resource.end(xid, XAResource.TMSUSPEND);
+
+            assertFails(XAException.XAER_PROTO, () -> resource.rollback(xid));
+
+            resource.end(xid, XAResource.TMSUCCESS);
+            resource.rollback(xid);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"core, true", "core, false", "openwire, true", "openwire, false"})
+    void branchWithARejectedSendIsReportedAsRolledBack(String protocol, boolean isOnePhase) throws Exception {
+        var name = "xa-rejected-" + protocol + isOnePhase;
+        try (var connection = connect(protocol);
+                var cmq = NODE.cmq()) {
+            cmq.createQueue(name, Map.of("maxMsgSize", "1024")).join();
+            var session = connection.createXASession();
+            var resource = session.getXAResource();
+            var xid = endedBranch(session, name);
+            resource.start(xid, XAResource.TMJOIN);
+            session.createProducer(session.createQueue(name)).send(session.createTextMessage("x".repeat(5000)));
+            resource.end(xid, XAResource.TMSUCCESS);
+
+            assertFails(
+                    XAException.XA_RBROLLBACK,
+                    isOnePhase ? () -> resource.commit(xid, true) : () -> resource.prepare(xid));
+
+            assertThat(cmq.queueAttributes(name).join().activeMessages()).isZero();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"core, commit", "core, rollback", "openwire, commit", "openwire, rollback"})
-    void decisionOfAnOperatorIsReported(String protocol, String decision) throws Exception {
-        try (var connection = connect(protocol);
+    void decisionOfAnOperatorIsReportedToTheOwnerUntilItForgetsTheBranch(String protocol, String decision)
+            throws Exception {
+        try (var connection = connect(protocol, OWNER);
+                var other = connect(protocol, OTHER);
                 var operator = NODE.core()) {
             var session = connection.createXASession();
-            var xid = endedBranch(session, "xa-heuristic-" + protocol + decision);
+            var xid = endedBranch(session, "xa-heuristic." + protocol + decision);
             session.getXAResource().prepare(xid);
             var management = operator.createSession();
             var request = management.createMessage();
@@ -89,8 +192,18 @@ final class XaErrorCodesTest {
                     .isEqualTo("[true]");
 
             var outcome = decision.equals("commit") ? XAException.XA_HEURCOM : XAException.XA_HEURRB;
-            assertFails(outcome, () -> session.getXAResource().commit(xid, false));
-            session.getXAResource().forget(xid);
+            var foreign = other.createXASession().getXAResource();
+            var own = session.getXAResource();
+            assertThat(recover(own)).contains(xid);
+            assertThat(recover(foreign)).isEmpty();
+            assertFails(XAException.XAER_NOTA, () -> foreign.forget(xid));
+            assertFails(outcome, () -> own.commit(xid, false));
+            assertFails(outcome, () -> own.rollback(xid));
+
+            own.forget(xid);
+            assertThat(recover(own)).doesNotContain(xid);
+            assertFails(XAException.XAER_NOTA, () -> own.commit(xid, false));
+            assertFails(XAException.XAER_NOTA, () -> own.forget(xid));
         }
     }
 }

@@ -68,6 +68,7 @@ import io.quorummq.core.artemis.security.CoreLoginInterceptor;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.ExternalLoginMonitor;
 import io.quorummq.core.artemis.security.RevokedConnectionCloser;
+import io.quorummq.core.artemis.security.xa.OpenWireBranches;
 import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
@@ -343,6 +344,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        OpenWireBranches.interceptor(server.branches()).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
         OpenWireDispatcher.interceptor(server, server.openWireClients().advisories()::beforeDispatch)
                 .ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.convert.OrderlyRelease;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
+import io.quorummq.core.artemis.security.XaCompletion.Kind;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +26,8 @@ public final class OpenWireCallerTracker {
     private static final String NOBODY = "";
 
     /** The keys are the types of {@code TransactionInfo}. */
-    private static final Map<Integer, XaCompletion> COMPLETIONS =
-            Map.of(2, XaCompletion.ONE_PHASE_COMMIT, 3, XaCompletion.TWO_PHASE_COMMIT, 4, XaCompletion.ROLLBACK);
+    private static final Map<Integer, Kind> COMPLETIONS =
+            Map.of(2, Kind.ONE_PHASE_COMMIT, 3, Kind.TWO_PHASE_COMMIT, 4, Kind.ROLLBACK);
 
     private static final ThreadLocal<@Nullable Command> LAST = new ThreadLocal<>();
 
@@ -108,7 +109,9 @@ public final class OpenWireCallerTracker {
     /** Returns how the command that this thread is executing completes its transaction, or null if it does not. */
     public @Nullable XaCompletion currentCompletion() {
         var command = current();
-        return command == null ? null : command.completion;
+        return command == null || command.completion == null
+                ? null
+                : new XaCompletion(command.completion, command.client.getRemotingConnection());
     }
 
     /**
@@ -119,5 +122,5 @@ public final class OpenWireCallerTracker {
     private record Command(
             SecurityAuth client,
             @Nullable OperationContext context,
-            @Nullable XaCompletion completion) {}
+            @Nullable Kind completion) {}
 }

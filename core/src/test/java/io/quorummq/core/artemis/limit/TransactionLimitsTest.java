@@ -144,7 +144,8 @@ final class TransactionLimitsTest {
                 var session = connection.createXASession();
                 var resource = branch(session, "two phases", 200, 10);
                 assertThatThrownBy(() -> resource.prepare(xid("two phases")))
-                        .hasStackTraceContaining("broker-transaction-bytes-max=100000");
+                        .isInstanceOfSatisfying(
+                                XAException.class, e -> assertThat(e.errorCode).isEqualTo(XAException.XA_RBROLLBACK));
                 resource.rollback(xid("two phases"));
                 branch(session, "one phase", 200, 10);
                 assertThatThrownBy(() -> resource.commit(xid("one phase"), true))

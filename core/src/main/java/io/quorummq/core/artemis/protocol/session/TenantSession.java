@@ -7,7 +7,6 @@ import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.limit.LimitExceededException;
-import io.quorummq.core.artemis.limit.LimitRollbackException;
 import io.quorummq.core.artemis.limit.OpenTransaction;
 import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -41,7 +39,6 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.client.ClientSession;
-import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
@@ -636,18 +633,17 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         }
     }
 
-    /**
-     * Commits the branch and reports an exceeded limit as an XA rollback. After a non-XA error, the transaction manager
-     * would not know the outcome.
-     */
     @Override
     public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
-        XaErrors.checkPhase(resources.getTransaction(xid), onePhase);
-        try {
-            super.xaCommit(xid, onePhase);
-        } catch (LimitExceededException | LimitRollbackException e) {
-            throw new ActiveMQXAException(XAException.XA_RBROLLBACK, e.getMessage());
-        }
+        var branch = resources.getTransaction(xid);
+        XaErrors.checkPhase(branch, onePhase);
+        XaErrors.reportRollback(branch, () -> super.xaCommit(xid, onePhase));
+    }
+
+    @Override
+    public synchronized void xaRollback(Xid xid) throws Exception {
+        XaErrors.checkNotSuspended(resources.getTransaction(xid));
+        super.xaRollback(xid);
     }
 
     @Override
@@ -658,7 +654,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 && branch.getState() == Transaction.State.ACTIVE
                 && RemoteEngine.prepare(branch);
         if (!isDeferred) {
-            super.xaPrepare(xid);
+            XaErrors.reportRollback(branch, () -> super.xaPrepare(xid));
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.security.xa;
 
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.security.XaCompletion;
+import io.quorummq.core.artemis.security.XaCompletion.Kind;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,9 +48,28 @@ public record SessionResourceManager(
      */
     @Override
     public @Nullable Transaction getTransaction(Xid xid) {
-        var tx = find(xid);
-        if (completion != null) {
-            XaErrors.check(completion, xid, tx, engine);
+        if (completion == null) {
+            return find(xid);
+        }
+        try {
+            return beginCompletion(xid, completion);
+        } catch (Exception e) {
+            throw new IllegalStateException(e.getMessage(), e); // OpenWireErrors reports the cause.
+        }
+    }
+
+    /** Checks and removes a branch as a core session does. OpenWire only removes the branches that it has started, and only afterward. */
+    private Transaction beginCompletion(Xid xid, XaCompletion request) throws Exception {
+        var isCommit = request.kind() != Kind.ROLLBACK;
+        if (isCommit) {
+            XaErrors.checkPhase(find(xid), request.kind() == Kind.ONE_PHASE_COMMIT);
+        }
+        var tx = removeTransaction(xid, request.connection());
+        if (tx == null) {
+            throw XaErrors.missing(xid, engine);
+        }
+        if (isCommit && tx.getState() == State.ROLLBACK_ONLY) {
+            XaErrors.reportRollback(tx, tx::commit);
         }
         return tx;
     }
@@ -73,6 +93,9 @@ public record SessionResourceManager(
         }
         var branch = branches.find(xid);
         var tx = engine.removeTransaction(xid, connection);
+        if (tx != null) {
+            owners.markAsNotHeuristic(xid);
+        }
         if (tx != null || branch.isEmpty()) {
             return tx;
         }
@@ -98,9 +121,14 @@ public record SessionResourceManager(
      */
     @Override
     public long removeHeuristicCompletion(Xid xid) {
+        if (owners.storedOwner(xid).isPresent() && !owners.mayComplete(user, xid)) {
+            return -1;
+        }
         var id = engine.removeHeuristicCompletion(xid);
         if (id < 0) {
             answers.holdUntilEarlierWritesDurable();
+        } else {
+            owners.forget(xid);
         }
         return id;
     }

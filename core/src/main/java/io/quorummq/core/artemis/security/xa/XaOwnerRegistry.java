@@ -9,6 +9,8 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.tenant.TenantName;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -36,6 +38,7 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
     private final CredentialSecurityManager security;
     private final SimpleString managementAddress;
     private final KeyValueRecords records;
+    private final Set<Xid> decidedByOperator = ConcurrentHashMap.newKeySet();
 
     public XaOwnerRegistry(
             CredentialSecurityManager security,
@@ -49,11 +52,34 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
 
     @Override
     public void afterPutTransaction(Xid xid, Transaction tx, @Nullable RemotingConnection connection) {
-        var key = key(xid);
         // A transaction recovered from the journal has no connection.
         var user = connection == null ? storedOwner(xid) : CredentialSecurityManager.userOf(connection);
         if (user.isPresent() && !mayManage(user.get())) {
-            tx.addOperation(new OwnerRecordOperation(key, user.get()));
+            tx.addOperation(new OwnerRecordOperation(xid, user.get()));
+        }
+    }
+
+    /** A management operation removes a prepared branch without a connection, and bypasses {@link SessionResourceManager}. */
+    @Override
+    public void afterRemoveTransaction(Xid xid, @Nullable RemotingConnection connection) {
+        if (connection == null && records.contains(key(xid))) {
+            decidedByOperator.add(xid);
+        }
+    }
+
+    void markAsNotHeuristic(Xid xid) {
+        decidedByOperator.remove(xid);
+    }
+
+    /** Deletes the owner of a branch that no longer exists. */
+    void forget(Xid xid) {
+        var key = key(xid);
+        try {
+            if (records.contains(key)) {
+                records.delete(key);
+            }
+        } catch (Exception e) {
+            LOG.debug("Failed to delete the owner record of completed transaction {}", key, e);
         }
     }
 
@@ -96,39 +122,35 @@ public final class XaOwnerRegistry implements ActiveMQServerResourcePlugin {
 
     /**
      * Stores the owner before the transaction becomes visible as prepared, and deletes the record when the transaction
-     * completes.
+     * completes. After a heuristic completion, the record stays so that the owner's recovery finds the branch.
      */
     private final class OwnerRecordOperation extends TransactionOperationAbstract {
-        private final String key;
+        private final Xid xid;
         private final String user;
 
-        OwnerRecordOperation(String key, String user) {
-            this.key = key;
+        OwnerRecordOperation(Xid xid, String user) {
+            this.xid = xid;
             this.user = user;
         }
 
         @Override
         public void beforePrepare(Transaction tx) throws Exception {
-            records.store(key, user);
+            records.store(key(xid), user);
         }
 
         @Override
         public void afterCommit(Transaction tx) {
-            forget();
+            onCompletion();
         }
 
         @Override
         public void afterRollback(Transaction tx) {
-            forget();
+            onCompletion();
         }
 
-        private void forget() {
-            try {
-                if (records.contains(key)) {
-                    records.delete(key);
-                }
-            } catch (Exception e) {
-                LOG.debug("Failed to delete the owner record of completed transaction {}", key, e);
+        private void onCompletion() {
+            if (!decidedByOperator.remove(xid)) {
+                forget(xid);
             }
         }
     }

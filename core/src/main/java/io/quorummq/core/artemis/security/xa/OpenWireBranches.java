@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.security.xa;
+
+import io.netty.util.AttributeKey;
+import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
+import io.quorummq.core.artemis.message.OpenWire;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.BaseInterceptor;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/**
+ * Corrects the commands of an OpenWire connection that resumes, joins or interleaves XA branches.
+ *
+ * <p>Whenever a session leaves a branch, its consumers acknowledge the range of all messages since the last outcome that they
+ * learned. They never learn an outcome if the session starts or resumes a branch before it. A range can therefore repeat
+ * messages that are acknowledged, in which case Artemis ignores all of it, or messages that were rolled back.
+ */
+public final class OpenWireBranches {
+    private static final AttributeKey<OpenWireBranches> KEY = AttributeKey.valueOf("quorummq-openwire-branches");
+
+    /** Branches that another connection completes are remembered until newer ones displace them. */
+    private static final int STARTED_MAX = 256;
+
+    // The types of TransactionInfo and MessageAck.
+    private static final byte BEGIN = 0;
+    private static final byte END = 7;
+    private static final byte STANDARD_ACK = 2;
+    private static final byte IGNORED_ACK = 3;
+
+    /** Holds digests, because a client chooses the length of an ID. */
+    private final Set<UUID> started = new LinkedHashSet<>();
+
+    private final Map<ServerConsumer, Range> lastRanges = new HashMap<>();
+
+    private OpenWireBranches() {}
+
+    /** Returns an interceptor for incoming commands, or empty if OpenWire is not installed. */
+    public static Optional<BaseInterceptor<?>> interceptor(XaBranchTracker tracker) {
+        return OpenWire.interceptor((command, connection) -> {
+            var kind = command.getClass().getSimpleName();
+            if ((kind.equals("TransactionInfo") || kind.equals("MessageAck"))
+                    && call(command, "getTransactionId") instanceof Xid xid
+                    && connection.getTransportConnection() instanceof NettyConnection netty) {
+                var state = netty.getChannel().attr(KEY);
+                if (state.get() == null) {
+                    state.set(new OpenWireBranches());
+                }
+                if (kind.equals("TransactionInfo")) {
+                    state.get().onTransaction(command, xid);
+                } else if (call(command, "getAckType").equals(STANDARD_ACK)) {
+                    var branch = tracker.find(new XidImpl(xid));
+                    var consumer = consumerOf(command, connection);
+                    if (branch.isPresent() && consumer.isPresent()) {
+                        state.get().onAck(command, consumer.get(), branch.get().transaction());
+                    }
+                }
+            }
+            return true;
+        });
+    }
+
+    private void onTransaction(Object command, Xid xid) throws ReflectiveOperationException {
+        var type = (byte) call(command, "getType");
+        var id = UUID.nameUUIDFromBytes(XaOwnerRegistry.key(xid).getBytes(StandardCharsets.UTF_8));
+        if (type == BEGIN) {
+            lastRanges.replaceAll((consumer, range) -> range.afterBegin());
+            if (!started.add(id)) {
+                // This resumes the branch. Artemis would log a duplicate, or replace a branch that has timed out with
+                // an empty one, whose commit succeeds. A repeated END has no effect.
+                set(command, "setType", byte.class, END);
+            } else if (started.size() > STARTED_MAX) {
+                started.remove(started.iterator().next());
+            }
+        } else if (type != END) {
+            started.remove(id);
+        }
+    }
+
+    /** Narrows the range to the messages that it adds, or fails the branch if the client and the broker disagree on them. */
+    private void onAck(Object ack, ServerConsumer consumer, Transaction branch) throws ReflectiveOperationException {
+        var last = call(ack, "getLastMessageId");
+        var first = Objects.requireNonNullElse(call(ack, "getFirstMessageId"), last);
+        var count = (int) call(ack, "getMessageCount");
+        lastRanges.keySet().removeIf(ServerConsumer::isClosed);
+        var previous = lastRanges.put(consumer, new Range(first, count, branch, false));
+        var repeated =
+                previous != null && previous.isOutcomeMissed && previous.first.equals(first) ? previous.count : 0;
+        var held = UnacknowledgedMessages.of(consumer).stream()
+                .<Object>map(message -> message.getProtocolData(last.getClass()))
+                .toList();
+        var start = held.indexOf(first);
+        var end = held.indexOf(last) + 1;
+        var added = count - repeated;
+        if (repeated > 0 && added > 0) {
+            if (start < 0 && end >= added) {
+                set(ack, "setFirstMessageId", last.getClass(), held.get(end - added));
+                set(ack, "setMessageCount", int.class, added);
+                return;
+            }
+        } else if (start >= 0 && start < end && end - start <= count) {
+            return;
+        }
+        // After the rollback, the client redelivers the whole range itself.
+        set(ack, "setAckType", byte.class, IGNORED_ACK);
+        branch.markAsRollbackOnly(new ActiveMQIllegalStateException("The acknowledgement of messages " + first + " to "
+                + last + " includes messages of another transaction. If this error repeats, recreate the consumer."));
+    }
+
+    /** Returns nothing for a consumer of several queues, or one whose acknowledgements remove no messages. */
+    private static Optional<ServerConsumer> consumerOf(Object ack, RemotingConnection connection)
+            throws ReflectiveOperationException {
+        var id = call(ack, "getConsumerId");
+        var sessionId = call(id, "getParentId");
+        var session = connection
+                .getClass()
+                .getMethod("getSession", sessionId.getClass())
+                .invoke(connection, sessionId);
+        var found = new ArrayList<ServerConsumer>();
+        if (session != null) {
+            for (var consumer : ((ServerSession) call(session, "getCoreSession")).getServerConsumers()) {
+                if (id.equals(call(consumer.getProtocolData(), "getId"))) {
+                    found.add(consumer);
+                }
+            }
+        }
+        return found.stream()
+                .filter(consumer -> found.size() == 1
+                        && !consumer.isBrowseOnly()
+                        && !consumer.getQueue().isNonDestructive()
+                        && !consumer.getQueueAddress().toString().contains(OpenWire.ADVISORY_PREFIX))
+                .findFirst();
+    }
+
+    private static Object call(Object target, String getter) throws ReflectiveOperationException {
+        return target.getClass().getMethod(getter).invoke(target);
+    }
+
+    private static void set(Object target, String setter, Class<?> type, Object value)
+            throws ReflectiveOperationException {
+        target.getClass().getMethod(setter, type).invoke(target, value);
+    }
+
+    /** @param isOutcomeMissed whether the consumer may not learn the outcome; a BEGIN does not name its session */
+    private record Range(Object first, int count, Transaction branch, boolean isOutcomeMissed) {
+        Range afterBegin() {
+            var isComplete = branch.getState() == Transaction.State.COMMITTED
+                    || branch.getState() == Transaction.State.ROLLEDBACK;
+            return isComplete ? this : new Range(first, count, branch, true);
+        }
+    }
+}

@@ -18,6 +18,7 @@ import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
+import io.quorummq.core.artemis.security.xa.SessionResourceManager;
 import io.quorummq.core.artemis.security.xa.XaErrors;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -52,7 +53,6 @@ import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
-import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
@@ -74,7 +74,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final SessionSendRules sendRules;
     private final SessionUsage usage;
     private final ReconnectTokens reconnectTokens;
-    private final ResourceManager resources;
+    private final SessionResourceManager resources;
     private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
 
     /** The consumers that a protocol has created for its own purposes, without a permission check. */
@@ -145,7 +145,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.shardRules = new SessionShardRules(server, names, connection, protocol);
         this.queueRules = new SessionQueueRules(server, this, admission, names, shardRules, usage);
         this.sendRules = new SessionSendRules(server, this, admission, names, shardRules, queueRules, usage);
-        this.resources = server.getResourceManager();
+        this.resources = (SessionResourceManager) server.getResourceManager();
     }
 
     @Override
@@ -635,14 +635,14 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
-        var branch = resources.getTransaction(xid);
+        var branch = resources.peek(xid);
         XaErrors.checkPhase(branch, onePhase);
         XaErrors.reportRollback(branch, () -> super.xaCommit(xid, onePhase));
     }
 
     @Override
     public synchronized void xaRollback(Xid xid) throws Exception {
-        XaErrors.checkNotSuspended(resources.getTransaction(xid));
+        XaErrors.checkNotSuspended(resources.peek(xid));
         super.xaRollback(xid);
     }
 

@@ -62,7 +62,7 @@ public record SessionResourceManager(
     private Transaction beginCompletion(Xid xid, XaCompletion request) throws Exception {
         var isCommit = request.kind() != Kind.ROLLBACK;
         if (isCommit) {
-            XaErrors.checkPhase(find(xid), request.kind() == Kind.ONE_PHASE_COMMIT);
+            XaErrors.checkPhase(peek(xid), request.kind() == Kind.ONE_PHASE_COMMIT);
         }
         var tx = removeTransaction(xid, request.connection());
         if (tx == null) {
@@ -72,6 +72,12 @@ public record SessionResourceManager(
             XaErrors.reportRollback(tx, tx::commit);
         }
         return tx;
+    }
+
+    /** Returns a branch without holding the response. A commit or rollback that waited for the prepare would wait for itself. */
+    public @Nullable Transaction peek(Xid xid) {
+        var tx = engine.getTransaction(xid);
+        return isOwnedByOthers(xid, tx) ? null : tx;
     }
 
     private @Nullable Transaction find(Xid xid) {

@@ -55,6 +55,16 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     @Override
     public Queue createQueueWith(QueueConfiguration config, PagingManager pagingManager, Filter filter) {
         FilterCorrector.applyToRoute(filter);
+        if (InternalQueues.of(config.getName()).isPresent()) {
+            // The defaults of a match such as # would repeat, lose or hold messages. A stored queue may have them too.
+            config.setLastValue(false)
+                    .setLastValueKey("")
+                    .setNonDestructive(false)
+                    .setPurgeOnNoConsumers(false)
+                    .setMaxConsumers(-1)
+                    .setConsumersBeforeDispatch(0)
+                    .setDelayBeforeDispatch(-1L);
+        }
         if (Boolean.TRUE.equals(config.isLastValue()) || hasLastValueKey(config)) {
             return lastValueQueue(config, filter, getPageSubscription(config, pagingManager, filter));
         }

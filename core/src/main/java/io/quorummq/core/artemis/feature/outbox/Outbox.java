@@ -51,18 +51,9 @@ final class Outbox {
         this.forwarder = forwarder;
     }
 
-    /** Returns the configuration of an outbox's queue, which overrides the defaults that could lose or hold messages. */
+    /** Returns the configuration of an outbox's queue, which ignores {@code default-ring-size}. */
     static QueueConfiguration configurationOf(OutboxName name) {
-        return QueueAddress.queue(name.queue())
-                .setInternal(true)
-                .setLastValue(false)
-                .setLastValueKey("")
-                .setNonDestructive(false)
-                .setPurgeOnNoConsumers(false)
-                .setRingSize(-1L)
-                .setMaxConsumers(-1)
-                .setConsumersBeforeDispatch(0)
-                .setDelayBeforeDispatch(-1L);
+        return QueueAddress.queue(name.queue()).setInternal(true).setRingSize(-1L);
     }
 
     OutboxName name() {

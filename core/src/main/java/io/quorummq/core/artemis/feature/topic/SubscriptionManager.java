@@ -170,9 +170,6 @@ final class SubscriptionManager {
                             .setRoutingType(RoutingType.MULTICAST)
                             .setDurable(true)
                             .setAutoDelete(false)
-                            .setLastValue(false)
-                            .setNonDestructive(false)
-                            .setPurgeOnNoConsumers(false)
                             .setAutoCreateAddress(true),
                     true);
         }

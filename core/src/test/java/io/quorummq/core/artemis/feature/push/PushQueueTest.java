@@ -61,7 +61,10 @@ class PushQueueTest {
     void open(@TempDir Path home) {
         engine = TestEngine.with(
                 home,
-                "</address-setting><address-setting match=\"lossy\"><dead-letter-address></dead-letter-address>",
+                "</address-setting><address-setting match=\"lossy\"><dead-letter-address></dead-letter-address>"
+                        + "</address-setting><address-setting match=\"keyed\">"
+                        + "<default-last-value-key>key</default-last-value-key>"
+                        + "<default-consumers-before-dispatch>2</default-consumers-before-dispatch>",
                 EngineSettings.of(Map.of("pushed-bytes-max", "100000")),
                 clock);
         topics = new TestTopics(engine);
@@ -90,6 +93,14 @@ class PushQueueTest {
         assertThat(message.leasedUntil()).isEqualTo(message.published().plus(LEASE));
         now(queue.delete(message));
         assertThat(count(queue)).isZero();
+    }
+
+    @Test
+    void queueDefaultsOfTheTopicDoNotStopPushes() {
+        var queue = subscribed("keyed", Optional.empty());
+        var id = topics.publish("keyed", "text");
+
+        assertThat(take(queue).id()).isEqualTo(id);
     }
 
     /** The second delay is long enough for the message to be held in a bucket. */

@@ -43,7 +43,7 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
 public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Function<String, TenantName> owners) {
     /** Encodes a message for the queue at this address. Receivers see it under the id {@code shown}. */
     public Message forQueue(NewMessage message, long id, MessageId shown, SimpleString address) {
-        return encode(message, id, shown, Map.of()).setAddress(address).setRoutingType(RoutingType.ANYCAST);
+        return encode(message, id, shown, address, Map.of()).setRoutingType(RoutingType.ANYCAST);
     }
 
     /**
@@ -53,10 +53,11 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
      */
     public Message forTopic(
             PublishedMessage message, long id, MessageId shown, SimpleString address, Map<String, Object> labels) {
-        return encode(message.content(), id, shown, labels).setAddress(address).setRoutingType(RoutingType.MULTICAST);
+        return encode(message.content(), id, shown, address, labels).setRoutingType(RoutingType.MULTICAST);
     }
 
-    private Message encode(NewMessage message, long id, MessageId shown, Map<String, Object> labels) {
+    private Message encode(
+            NewMessage message, long id, MessageId shown, SimpleString address, Map<String, Object> labels) {
         var now = clock.millis();
         var header = new Header();
         header.setDurable(true);
@@ -71,6 +72,9 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
             annotations.put(
                     AMQPMessageSupport.SCHEDULED_DELIVERY_TIME,
                     now + message.delay().toMillis());
+        }
+        if (server.getAddressSettingsRepository().getMatch(address.toString()).isEnableIngressTimestamp()) {
+            annotations.put(AMQPMessageSupport.INGRESS_TIME_MSG_ANNOTATION, now);
         }
         var properties = labels;
         var metadata = message.metadata();
@@ -95,7 +99,7 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
         if (shown.value() != id) {
             MessageMapper.setVisibleId(encoded, id, shown);
         }
-        return encoded;
+        return encoded.setAddress(address);
     }
 
     private void setFields(MessageMetadata metadata, Header header, Properties head, long now) {

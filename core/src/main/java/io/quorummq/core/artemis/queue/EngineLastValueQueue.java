@@ -29,6 +29,7 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
 import org.apache.activemq.artemis.utils.collections.NodeStoreFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -223,6 +224,26 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
         return moves.run(Origin.RETRY, filter, some -> super.retryMessages(some, count));
+    }
+
+    @Override
+    public boolean copyReference(long id, SimpleString target, Binding binding) throws Exception {
+        return moves.runForOne(Origin.OTHER, () -> super.copyReference(id, target, binding));
+    }
+
+    @Override
+    public boolean changeReferencePriority(long id, byte priority) throws Exception {
+        return moves.runForOne(Origin.OTHER, () -> super.changeReferencePriority(id, priority));
+    }
+
+    @Override
+    public int changeReferencesPriority(@Nullable Filter filter, byte priority) throws Exception {
+        return moves.run(Origin.OTHER, filter, some -> super.changeReferencesPriority(some, priority));
+    }
+
+    @Override
+    public LinkedListIterator<MessageReference> iterator() {
+        return moves.keepingScheduled(super.iterator(), scheduledDeliveryHandler);
     }
 
     @Override

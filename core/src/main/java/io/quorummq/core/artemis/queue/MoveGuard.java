@@ -14,7 +14,9 @@ import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -23,11 +25,13 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ScheduledDeliveryHandler;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +64,9 @@ final class MoveGuard {
     private static final class Request {
         private final SimpleString source;
         private final List<Kept> kept = new ArrayList<>();
+        /** The messages in memory that have been moved or kept. */
+        private final Set<Long> handledIds = new HashSet<>();
+
         private @Nullable Transaction tx;
 
         /** The message that Artemis counts as in delivery while it routes the copy. */
@@ -121,6 +128,15 @@ final class MoveGuard {
         return run(origin, null, all -> move.call() ? 1 : 0) > 0;
     }
 
+    /** Keeps a request that iterates over the queue from dropping the messages in Artemis' scheduler. */
+    LinkedListIterator<MessageReference> keepingScheduled(
+            LinkedListIterator<MessageReference> messages, ScheduledDeliveryHandler scheduler) {
+        var request = REQUEST.get();
+        return request != null && request.source.equals(queue.getName())
+                ? new ReschedulingIterator(messages, scheduler, request.handledIds)
+                : messages;
+    }
+
     /** Notes the message that a request begins to move. If its routing throws, Artemis would count it twice. */
     void beforeDelivery(MessageReference ref) {
         var request = REQUEST.get();
@@ -176,6 +192,9 @@ final class MoveGuard {
     private boolean keeps(Request request, Transaction tx, MessageReference ref, @Nullable RoutingOutcome outcome) {
         request.tx = tx;
         request.moving = null;
+        if (Thread.holdsLock(queue)) {
+            request.handledIds.add(ref.getMessageID());
+        }
         // Artemis holds the queue's monitor for the messages in memory, but not for those on unread pages.
         return outcome instanceof NotStored failure
                 && request.kept.add(new Kept(ref, !Thread.holdsLock(queue), failure.describe()));

@@ -19,7 +19,6 @@ import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.group.OrderedGroups;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.queue.lease.RollbackWrites;
-import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.queue.seen.SeenMessages;
 import io.quorummq.core.artemis.queue.trace.QueueTrace;
@@ -42,10 +41,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
-import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
-import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -514,30 +511,8 @@ public final class GateQueue extends ScheduledMessagesQueue
     }
 
     @Override
-    public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
-        return moves.runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id));
-    }
-
-    @Override
-    public int sendMessagesToDeadLetterAddress(@Nullable Filter filter) throws Exception {
-        return moves.run(Origin.OTHER, filter, super::sendMessagesToDeadLetterAddress);
-    }
-
-    @Override
-    public boolean moveReference(long id, SimpleString target, Binding binding, boolean unique) throws Exception {
-        return moves.runForOne(Origin.MOVE, () -> super.moveReference(id, target, binding, unique));
-    }
-
-    @Override
-    public int moveReferences(
-            int batch, @Nullable Filter filter, SimpleString target, boolean unique, int count, Binding binding)
-            throws Exception {
-        return moves.move(unique, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
-    }
-
-    @Override
-    public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
-        return moves.run(Origin.RETRY, filter, some -> super.retryMessages(some, count));
+    MoveGuard moves() {
+        return moves;
     }
 
     @Override

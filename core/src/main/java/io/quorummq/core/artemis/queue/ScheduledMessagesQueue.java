@@ -4,26 +4,37 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.delay.DelayEngine.DelayedMessageFilter;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.thread.FutureFailure;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.ActiveMQInternalErrorException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
+import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements Artemis' management of scheduled messages for a {@link GateQueue}, whose delayed messages are in its gate or in
  * delay buckets instead of Artemis' scheduler.
  */
 abstract class ScheduledMessagesQueue extends QueueImpl {
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduledMessagesQueue.class);
+
+    private final ActiveMQServer server;
+    private volatile boolean wasSparedAtStart;
+
     ScheduledMessagesQueue(
             QueueConfiguration configuration,
             @Nullable Filter filter,
@@ -42,11 +53,62 @@ abstract class ScheduledMessagesQueue extends QueueImpl {
                 server.getExecutorFactory().getExecutor(),
                 server,
                 factory);
+        this.server = server;
     }
 
     abstract HiddenMessages hidden();
 
     abstract DueMessages due();
+
+    abstract MoveGuard moves();
+
+    /** Artemis deletes empty queues when it starts, which is before their messages in buckets are counted. */
+    @Override
+    public boolean isAutoDelete() {
+        if (super.isAutoDelete() && hidden().mayBeUncounted()) {
+            if (!server.isActive()) {
+                wasSparedAtStart = true;
+            }
+            return false;
+        }
+        return super.isAutoDelete();
+    }
+
+    /** Makes a spared queue that turns out to be empty count as used, because Artemis later deletes only used ones. */
+    @Override
+    public long getConsumerRemovedTimestamp() {
+        var removed = super.getConsumerRemovedTimestamp();
+        return removed == -1 && wasSparedAtStart && getMessageCount() == 0 ? getCreatedTimestamp() : removed;
+    }
+
+    @Override
+    public long getScheduledSize() {
+        return hidden().delayedBytes();
+    }
+
+    @Override
+    public long getDurableScheduledSize() {
+        return isDurable() ? getScheduledSize() : 0;
+    }
+
+    @Override
+    public long getPersistentSize() {
+        return super.getPersistentSize() + uncountedBytes();
+    }
+
+    @Override
+    public long getDurablePersistentSize() {
+        return isDurable() ? super.getDurablePersistentSize() + uncountedBytes() : 0;
+    }
+
+    /** Returns the stored size without the unpaged messages that are hidden. Unlike the full size, it needs no scan. */
+    public long backlogBytes() {
+        return super.getPersistentSize();
+    }
+
+    private long uncountedBytes() {
+        return hidden().bytes() - (pageSubscription == null ? getScheduledSize() : 0);
+    }
 
     /** Returns the first delayed messages without locking the queue. */
     @Override
@@ -86,14 +148,12 @@ abstract class ScheduledMessagesQueue extends QueueImpl {
 
     @Override
     public void deliverScheduledMessages(@Nullable String text) throws ActiveMQException {
-        var filter = FilterImpl.createFilter(text);
-        var readable = filter == null ? null : MessageProbe.readable(filter);
-        deliverNow((message, firstId) -> readable == null || readable.match(message));
+        deliverNow(matching(FilterImpl.createFilter(text)));
     }
 
     @Override
     public void deliverScheduledMessage(long id) throws ActiveMQException {
-        deliverNow((message, firstId) -> firstId == id || message.getMessageID() == id);
+        deliverNow(DelayedMessageFilter.ofId(id));
     }
 
     private void deliverNow(DelayedMessageFilter wanted) throws ActiveMQException {
@@ -106,5 +166,84 @@ abstract class ScheduledMessagesQueue extends QueueImpl {
                             + " early, so they keep their times: " + cause.getMessage(),
                     e);
         }
+    }
+
+    @Override
+    public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
+        return reportDelayed(id, moves().runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id)));
+    }
+
+    @Override
+    public int sendMessagesToDeadLetterAddress(@Nullable Filter filter) throws Exception {
+        return reportDelayed(filter, moves().run(Origin.OTHER, filter, super::sendMessagesToDeadLetterAddress));
+    }
+
+    @Override
+    public boolean moveReference(long id, SimpleString target, Binding binding, boolean unique) throws Exception {
+        return reportDelayed(
+                id, moves().runForOne(Origin.MOVE, () -> super.moveReference(id, target, binding, unique)));
+    }
+
+    @Override
+    public int moveReferences(
+            int batch, @Nullable Filter filter, SimpleString target, boolean unique, int count, Binding binding)
+            throws Exception {
+        var moved =
+                moves().move(unique, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
+        return reportDelayed(filter, moved);
+    }
+
+    @Override
+    public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
+        return reportDelayed(filter, moves().run(Origin.RETRY, filter, some -> super.retryMessages(some, count)));
+    }
+
+    @Override
+    public boolean copyReference(long id, SimpleString target, Binding binding) throws Exception {
+        return reportDelayed(id, super.copyReference(id, target, binding));
+    }
+
+    @Override
+    public boolean changeReferencePriority(long id, byte priority) throws Exception {
+        return reportDelayed(id, super.changeReferencePriority(id, priority));
+    }
+
+    @Override
+    public int changeReferencesPriority(@Nullable Filter filter, byte priority) throws Exception {
+        return reportDelayed(filter, super.changeReferencesPriority(MessageProbe.readable(filter), priority));
+    }
+
+    private boolean reportDelayed(long id, boolean wasFound) throws ActiveMQException {
+        if (!wasFound) {
+            requireNoDelayed(DelayedMessageFilter.ofId(id));
+        }
+        return wasFound;
+    }
+
+    /** Returns the count of an operation that skips delayed messages, or fails if it has selected only such messages. */
+    private int reportDelayed(@Nullable Filter filter, int count) throws ActiveMQException {
+        if (count == 0) {
+            requireNoDelayed(matching(filter));
+        } else if (filter == null && getScheduledCount() > 0) {
+            LOG.warn(
+                    "Queue {}: a management operation skipped {} delayed messages. To include them, call"
+                            + " deliverScheduledMessages first.",
+                    getName(),
+                    getScheduledCount());
+        }
+        return count;
+    }
+
+    private void requireNoDelayed(DelayedMessageFilter wanted) throws ActiveMQException {
+        if (hidden().hasDelayed(wanted)) {
+            throw new ActiveMQIllegalStateException("the selected messages of queue " + getName()
+                    + " are delayed, and this operation supports only visible ones; pause the queue and call"
+                    + " deliverScheduledMessages first");
+        }
+    }
+
+    private static DelayedMessageFilter matching(@Nullable Filter filter) {
+        var readable = filter == null ? null : MessageProbe.readable(filter);
+        return (message, firstId) -> readable == null || readable.match(message);
     }
 }

@@ -426,7 +426,7 @@ final class LeasedPushQueue implements PushQueue {
      */
     CompletionStage<Void> evictOldest() {
         var first = gate.peekFirstMessage();
-        var excess = gate.getPersistentSize() - bytesMax;
+        var excess = gate.backlogBytes() - bytesMax;
         if (first == null || (excess <= 0 && !isTooOld(first))) {
             return CompletableFuture.completedStage(null);
         }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -16,6 +17,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.settings.impl.DiskFullMessagePolicy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the delay buckets, which are the internal queues in which delayed messages wait on disk. Each is created on
@@ -28,6 +30,7 @@ public final class BucketRegistry {
 
     private final ActiveMQServer server;
     private final Map<Bucket, BucketQueue> queues = new ConcurrentHashMap<>();
+    private volatile @Nullable Boolean wereStored;
 
     BucketRegistry(ActiveMQServer server) {
         this.server = server;
@@ -93,6 +96,16 @@ public final class BucketRegistry {
             }
         }
         return all();
+    }
+
+    /** Returns whether there is any bucket, even before they are opened. The search is cached, because every queue asks. */
+    boolean exist() {
+        var known = wereStored;
+        if (known == null) {
+            known = Stream.of(server.getPagingManager().getStoreNames()).anyMatch(InternalQueues.DELAY::include);
+            wereStored = known;
+        }
+        return known || !queues.isEmpty();
     }
 
     /** Returns all bucket queues. */

@@ -121,6 +121,20 @@ public final class DelayEngine implements SendStep.Provider {
         return scheduler.hasCounted();
     }
 
+    /** Returns whether some buckets have yet to be counted. It can be called before the start. */
+    public boolean hasUncountedBuckets() {
+        return !hasCounted() && buckets.exist();
+    }
+
+    /** Estimates the stored size of a queue's messages from the average size in its buckets, which other queues share. */
+    public long estimateBytes(long queueId) {
+        var held = of(index.bucketsOf(queueId));
+        var messages = held.stream().mapToLong(BucketQueue::getMessageCount).sum();
+        return messages <= 0
+                ? 0
+                : held.stream().mapToLong(BucketQueue::getPersistentSize).sum() / messages * count(queueId);
+    }
+
     /** Removes the messages of a purged or deleted queue from the index, returns their number, and deletes them later. */
     public long forget(long queueId) {
         long count;
@@ -242,15 +256,11 @@ public final class DelayEngine implements SendStep.Provider {
     }
 
     /**
-     * Returns up to {@code most} of the messages in buckets that are destined for the given queue, in storage order.
+     * Returns up to {@code most} of the selected messages in buckets that are destined for the given queue, in storage order.
      */
-    public CompletableFuture<List<MessageReference>> list(Queue queue, int most) {
+    public CompletableFuture<List<MessageReference>> list(Queue queue, DelayedMessageFilter wanted, int most) {
         var found = new ArrayList<MessageReference>();
-        return search(
-                        queue,
-                        (message, firstId) -> true,
-                        messages -> messages.forEach(waiting -> found.add(waiting.ref())),
-                        most)
+        return search(queue, wanted, messages -> messages.forEach(waiting -> found.add(waiting.ref())), most)
                 .thenApply(count -> found);
     }
 
@@ -334,5 +344,10 @@ public final class DelayEngine implements SendStep.Provider {
     public interface DelayedMessageFilter {
         /** Returns whether the message is selected, given the id under which it was originally stored. */
         boolean test(Message message, long firstId);
+
+        /** Selects the message with the given current or original id. */
+        static DelayedMessageFilter ofId(long id) {
+            return (message, firstId) -> firstId == id || message.getMessageID() == id;
+        }
     }
 }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.gate;
 
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.delay.DelayEngine.DelayedMessageFilter;
 import io.quorummq.core.artemis.queue.delay.DistantDelays;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 
@@ -50,8 +53,50 @@ public final class HiddenMessages implements DistantDelays {
     /** Returns the first delayed messages. This reads buckets. */
     public List<MessageReference> firstDelayed() {
         var messages = new ArrayList<>(table.firstDelayed(LISTED_MAX));
-        messages.addAll(delays.list(queue, LISTED_MAX - messages.size()).join());
+        if (messages.size() < LISTED_MAX) {
+            messages.addAll(delays.list(queue, (message, firstId) -> true, LISTED_MAX - messages.size())
+                    .join());
+        }
         return messages;
+    }
+
+    /** Returns whether any delayed message is selected. This reads buckets. */
+    public boolean hasDelayed(DelayedMessageFilter wanted) {
+        return table.firstDelayed(Integer.MAX_VALUE).stream()
+                        .anyMatch(ref -> wanted.test(ref.getMessage(), ref.getMessageID()))
+                || (delays.count(queue.getID()) > 0
+                        && !delays.list(queue, wanted, 1).join().isEmpty());
+    }
+
+    /** Returns whether the queue may have messages in buckets or on pages that have not been counted since the start. */
+    public boolean mayBeUncounted() {
+        var pages = queue.getPagingStore();
+        return delays.hasUncountedBuckets()
+                || (pages != null
+                        && pages.isStorePaging()
+                        && !pages.getCursorProvider().isRebuildDone());
+    }
+
+    /** Returns the approximate stored size of the messages that {@link #count} includes. */
+    public long bytes() {
+        return count() == 0 ? 0 : bytesWithBuckets(table.messages().stream().filter(ref -> !ref.isPaged()));
+    }
+
+    /** Returns the approximate stored size of the delayed messages. */
+    public long delayedBytes() {
+        return bytesWithBuckets(table.firstDelayed(Integer.MAX_VALUE).stream());
+    }
+
+    private long bytesWithBuckets(Stream<MessageReference> inMemory) {
+        return inMemory.mapToLong(HiddenMessages::storedBytes).sum() + delays.estimateBytes(queue.getID());
+    }
+
+    private static long storedBytes(MessageReference ref) {
+        try {
+            return ref.getPersistentSize();
+        } catch (ActiveMQException deletedMeanwhile) {
+            return 0;
+        }
     }
 
     /**
@@ -90,8 +135,6 @@ public final class HiddenMessages implements DistantDelays {
 
     /** Deletes the message with the given current or original id if it is in a bucket. */
     public boolean deleteInBucket(long id) throws Exception {
-        return delays.delete(queue, (message, firstId) -> firstId == id || message.getMessageID() == id, 1)
-                        .get()
-                > 0;
+        return delays.delete(queue, DelayedMessageFilter.ofId(id), 1).get() > 0;
     }
 }

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.delay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.engine.ManagementClient;
 import io.quorummq.core.artemis.engine.ProtocolTestClients;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -16,7 +17,6 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.api.core.management.QueueControl;
-import org.apache.activemq.artemis.api.jms.management.JMSManagementHelper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,16 +138,7 @@ final class ScheduledMessageManagementTest {
     }
 
     private static void manage(ProtocolTestClients clients, String queue, String operation, Object argument)
-            throws JMSException {
-        var session = clients.session(Protocol.CORE);
-        var replies = session.createTemporaryQueue();
-        var request = session.createMessage();
-        JMSManagementHelper.putOperationInvocation(request, "queue." + queue, operation, argument);
-        request.setJMSReplyTo(replies);
-        session.createProducer(session.createQueue("activemq.management")).send(request);
-        var reply = session.createConsumer(replies).receive(PATIENCE);
-        assertThat(JMSManagementHelper.hasOperationSucceeded(reply))
-                .as(reply.getBody(String.class))
-                .isTrue();
+            throws Exception {
+        new ManagementClient(clients, "queue." + queue).call(operation, argument);
     }
 }

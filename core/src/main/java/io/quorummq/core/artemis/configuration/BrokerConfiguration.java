@@ -393,6 +393,7 @@ public final class BrokerConfiguration {
                                 .map(ConfigFinding::warning)
                                 .toList(),
                         SystemPropertyOverrides.findings(artemis),
+                        UnsupportedOption.findings(document(xml), properties),
                         SecurityReview.of(artemis, xml, properties))
                 .flatMap(List::stream)
                 .toList();

@@ -14,7 +14,7 @@ import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
 
-/** Finds the TLS options and permissions of a configuration that do not work as written, each with its file and line. */
+/** Finds the transport options and permissions of a configuration that do not work as written, each with its file and line. */
 public final class SecurityReview {
     private static final List<String> PERMISSIONS = List.of(
             Role.SEND_PERMISSION,
@@ -65,6 +65,8 @@ public final class SecurityReview {
         var transport = new Transport(Kind.ACCEPTOR, String.valueOf(acceptor.getName()));
         tlsOptions(transport, acceptor);
         proxyOptions(transport, acceptor);
+        UnsupportedOption.findIn(
+                acceptor, (option, text) -> findings.add(ConfigFinding.warning(describe(transport, option, text))));
         var probe = AcceptorProbe.of(acceptor);
         probe.failure()
                 .ifPresent(failure -> findings.add(ConfigFinding.mistake(

@@ -17,6 +17,7 @@ public final class SettingsWarnings {
                     + " start from the output of 'quorummq config show' to keep them");
         }
         var next = after.liveSettings().core();
+        UnsupportedOption.findIn(next, (element, text) -> warnings.add(text));
         for (var kind : SecurityReview.MATCHING_SETTINGS) {
             next.descendants(kind)
                     .forEach(setting -> SecurityReview.paddedMatch(kind, setting.attribute("match"))

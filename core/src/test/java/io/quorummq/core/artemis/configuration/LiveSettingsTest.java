@@ -66,6 +66,20 @@ final class LiveSettingsTest {
     }
 
     @Test
+    void unsupportedAddressSettingGetsAWarning() {
+        var document = BrokerDocument.parse("""
+                <configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'><address-settings>
+                  <address-setting match='a'><disk-full-policy>DROP</disk-full-policy></address-setting>
+                  <address-setting match='b'><disk-full-policy>${policy:FAIL}</disk-full-policy></address-setting>
+                </address-settings></core></configuration>""");
+
+        assertThat(SettingsWarnings.between(document, document))
+                .singleElement()
+                .asString()
+                .startsWith("disk-full-policy=DROP");
+    }
+
+    @Test
     void appliedSettingsReplaceOnlyTheLiveSectionsOfTheFile() throws IOException {
         var own = running("""
                 <name>own</name>

@@ -19,6 +19,12 @@ import org.slf4j.LoggerFactory;
  * is left for MQTT sessions.
  */
 public final class ClientStateLimits implements EnginePart {
+    /**
+     * The maximum number of group buckets to accept. A client can choose the number for a queue that it creates, and
+     * Artemis allocates them all.
+     */
+    public static final int GROUP_BUCKETS_MAX = 4096;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClientStateLimits.class);
 
     private final ActiveMQServer server;

@@ -17,11 +17,6 @@ import org.jspecify.annotations.Nullable;
  * its consumer closes.
  */
 final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
-    /**
-     * The maximum number of group buckets to accept. A client can choose the number for a queue that it creates, and
-     * Artemis allocates them all.
-     */
-    private static final int CONFIGURED_BUCKETS_MAX = 4096;
 
     private final AtomicLong freeBytes;
 
@@ -45,7 +40,7 @@ final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
             synchronized (queue) {
                 var groups = (MessageGroups<?>) ArtemisFields.QUEUE_GROUPS.get(queue);
                 if (groups instanceof SimpleMessageGroups
-                        || (queue.getGroupBuckets() > CONFIGURED_BUCKETS_MAX
+                        || (queue.getGroupBuckets() > ClientStateLimits.GROUP_BUCKETS_MAX
                                 && !(groups instanceof LimitedMessageGroups))) {
                     MessageGroups<Consumer> limited = new LimitedMessageGroups<>(freeBytes);
                     queue.getGroups().forEach(limited::put);

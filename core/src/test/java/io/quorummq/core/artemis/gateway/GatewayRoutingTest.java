@@ -11,11 +11,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.quorummq.core.artemis.engine.FreePort;
 import io.quorummq.core.artemis.engine.GatewayClient;
 import io.quorummq.core.artemis.engine.GatewayCluster;
 import io.quorummq.core.artemis.engine.TestAuthority;
 import io.quorummq.core.memory.MemoryBudget;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -252,7 +255,8 @@ final class GatewayRoutingTest {
 
     @Test
     void acceptorOptionsApplyToLocalAndRelayedConnections() throws Exception {
-        var options = "connectionsAllowed=2;remotingThreads=1;batchDelay=5;writeBufferHighWaterMark=77777";
+        var options = "connectionsAllowed=2;remotingThreads=1;batchDelay=5;backlog=77;writeBufferHighWaterMark=77777;"
+                + "writeBufferLowWaterMark=7777;tcpNoDelay=false;tcpSendBufferSize=20000;tcpReceiveBufferSize=30000";
         try (var cluster = new GatewayCluster(
                                 home, acceptor("small", options), acceptor("quick", "handshake-timeout=1"))
                         .serve();
@@ -265,12 +269,38 @@ final class GatewayRoutingTest {
             requireServed(relayed);
             var channels = channelsOf(cluster);
             assertThat(channels).hasSize(2).allMatch(one -> one.config().getWriteBufferHighWaterMark() == 77777);
+            assertThat(channels).map(Channel::config).allSatisfy(socket -> {
+                assertThat(socket.getWriteBufferLowWaterMark()).isEqualTo(7777);
+                // Linux doubles the sizes.
+                assertThat(socket.getOption(ChannelOption.SO_SNDBUF)).isIn(20_000, 40_000);
+                assertThat(socket.getOption(ChannelOption.SO_RCVBUF)).isIn(30_000, 60_000);
+            });
+            assertThat(channels).anyMatch(one -> !one.config().getOption(ChannelOption.TCP_NODELAY));
+            assertThat(cluster.leader())
+                    .extracting("ports.small.listener.sockets", InstanceOfAssertFactories.MAP)
+                    .extractingByKey(HOST)
+                    .extracting("config.backlog")
+                    .isEqualTo(77);
             assertThat(channels.get(0).eventLoop()).isSameAs(channels.get(1).eventLoop());
             assertThat(channels)
                     .flatMap(channel -> channel.pipeline().toMap().values())
                     .as("handlers that remain on the hot path")
                     .noneMatch(handler -> handler.getClass().getPackage().equals(Gateway.class.getPackage()));
             silent.requireClosed();
+        }
+    }
+
+    @Test
+    void acceptorOffersOnlyItsSaslMechanisms() throws Exception {
+        try (var cluster = new GatewayCluster(home, acceptor("plain", "saslMechanisms=PLAIN")).serve();
+                var client = new GatewayClient(cluster.follower(), "plain").write("AMQP\3\1\0\0")) {
+            var input = new DataInputStream(client.socket().getInputStream());
+            input.skipNBytes(8);
+
+            assertThat(input.readNBytes(input.readInt() - Integer.BYTES))
+                    .asString(StandardCharsets.ISO_8859_1)
+                    .contains("PLAIN")
+                    .doesNotContain("SCRAM");
         }
     }
 

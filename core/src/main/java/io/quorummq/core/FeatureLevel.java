@@ -80,6 +80,9 @@ public interface FeatureLevel {
     /** The level at which every node understands the token that a core client returns when it reconnects. */
     int RECONNECT_TOKENS = 6;
 
+    /** The level at which a qualified queue may have attributes, and shards relay the requests for one. */
+    int QUALIFIED_QUEUES = 6;
+
     /** The level at which nodes send the kind of an error beside its text. */
     int ERROR_KINDS = 6;
 

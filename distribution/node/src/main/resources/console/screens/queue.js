@@ -21,13 +21,14 @@ const TABS = [
   { id: "balance", title: "Balance", view: Balance },
   { id: "attributes", title: "Attributes", view: Attributes },
   { id: "settings", title: "Address settings", view: Settings, needsAddress: true },
-  { id: "trace", title: "Trace", view: Trace, needsCmq: true },
+  { id: "trace", title: "Trace", view: Trace, needsTrace: true },
 ];
 
 function Found({ queue, timeMillis, parameters }) {
   const name = queue.queueName;
+  const hasOwnTrace = queue.queueId && queue.kind !== "subscription";
   const tabs = TABS.filter(
-    (tab) => (queue.queueId || !tab.needsCmq) && (queue.kind !== "temporary" || !tab.needsAddress),
+    (tab) => (hasOwnTrace || !tab.needsTrace) && (queue.kind !== "temporary" || !tab.needsAddress),
   );
   const open = tabs.find((tab) => tab.id === parameters.tab) ?? TABS[0];
   const entry = (tab) =>

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.definitions;
 
+import io.quorummq.cmqclient.PagedListAction;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.feature.management.MessageSelector;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.QualifiedQueue;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
@@ -54,17 +56,28 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
         }
     }
 
-    /** Fails unless the queue is visible to the CMQ API. */
-    static void requireCmqQueue(Definition queue) {
-        var whole = queue.withDefaults(defaults(queue.name()));
-        if (!QueueName.isValid(queue.name())
-                || !whole.text("kind").equals("queue")
-                || !whole.text("address").equals(queue.name())
-                || whole.has("lastValueKey")) {
+    /** Fails unless a dead-letter policy or a subscription can deliver to the queue. */
+    static void requireTarget(Definition queue) {
+        requireCmqQueue(queue);
+        qualified(queue).ifPresent(found -> {
+            throw found.invalidTarget("queueName");
+        });
+    }
+
+    private static void requireCmqQueue(Definition queue) {
+        if (!QueueName.isValid(queue.name()) || queue.has("lastValueKey")) {
             throw new IllegalArgumentException(
                     "CMQ attributes, dead-lettering and subscription delivery require a plain queue with a "
                             + "valid name, which " + queue.name() + " is not");
         }
+    }
+
+    private static Optional<QualifiedQueue> qualified(Definition queue) {
+        var whole = queue.withDefaults(defaults(queue.name()));
+        var isMulticast = !whole.text("kind").equals("queue");
+        return isMulticast || !whole.text("address").equals(queue.name())
+                ? Optional.of(new QualifiedQueue(new QueueName(queue.name()), whole.text("address"), isMulticast))
+                : Optional.empty();
     }
 
     void planChanges(Definition queue) {
@@ -111,13 +124,21 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
     /** Validates the queue's attributes and returns whether it has a dead-letter policy. */
     private boolean checkAttributes(Definition queue) {
         requireCmqQueue(queue);
+        qualified(queue).ifPresent(found -> {
+            if (found.isMulticast() && !hasCmqId(queue)) {
+                throw new IllegalArgumentException(
+                        "a subscription can have CMQ attributes only if broker.xml declares it, and " + queue.name()
+                                + " is not declared");
+            }
+            found.requireSupported(attributes(queue));
+        });
         var policy = attributes(queue).deadLetterPolicy();
         if (policy.isEmpty()) {
             return false;
         }
         var target =
                 plan.afterImport(DefinitionSection.QUEUES, policy.get().target().value());
-        requireCmqQueue(target);
+        requireTarget(target);
         if (attributes(target).deadLetterPolicy().isPresent() || sources(queue) > 0) {
             throw CmqError.DEAD_LETTER_NESTED.because(DEAD_LETTER_QUEUE, target.name());
         }
@@ -126,6 +147,12 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
                     DEAD_LETTER_QUEUE, target.name(), "at most " + Limits.DEFAULT.deadLetterSources() + " sources");
         }
         return true;
+    }
+
+    private boolean hasCmqId(Definition queue) {
+        return plan.findExisting(queue).isPresent()
+                && PagedListAction.QUEUES.all(plan.client(), Map.of("queueName", queue.name())).stream()
+                        .anyMatch(row -> !row.text("queueId").isEmpty());
     }
 
     private static QueueAttributes attributes(Definition queue) {

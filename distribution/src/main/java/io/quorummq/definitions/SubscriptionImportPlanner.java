@@ -91,6 +91,6 @@ record SubscriptionImportPlanner(ImportPlan plan) {
         var queue = target instanceof SubscriptionTarget.HttpTarget http
                 ? http.deadLetterQueue().map(QueueName::value)
                 : Optional.of(target.endpoint());
-        queue.ifPresent(named -> QueueImportPlanner.requireCmqQueue(plan.afterImport(DefinitionSection.QUEUES, named)));
+        queue.ifPresent(named -> QueueImportPlanner.requireTarget(plan.afterImport(DefinitionSection.QUEUES, named)));
     }
 }

@@ -300,6 +300,21 @@ final class ActionMatrix {
                 .flatMap(action -> Stream.of(QueueOrigin.values())
                         .flatMap(origin ->
                                 Stream.of(MessageState.values()).map(state -> new MatrixCase(action, origin, state))))
+                .filter(cell -> !cell.origin().isQualified() || appliesToQualified(cell))
                 .toList();
+    }
+
+    /** Omits the actions that such queues reject, and the states in which siblings share nothing. */
+    private static boolean appliesToQualified(MatrixCase cell) {
+        return switch (cell.action().name()) {
+            case "rewind", "rewindSeconds", "publish", "create-again", "make-anew" -> false;
+            case "half", "trace" -> cell.origin() == QueueOrigin.ANYCAST && cell.state() == MessageState.WAITING;
+            default ->
+                switch (cell.state()) {
+                    case WAITING -> true;
+                    case LEASED, DELAYED, PAGED, LARGE -> cell.action().effect() != ExpectedEffect.NONE;
+                    default -> false;
+                };
+        };
     }
 }

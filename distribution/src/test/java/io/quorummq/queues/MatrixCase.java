@@ -3,6 +3,7 @@ package io.quorummq.queues;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** One case of the test matrix, which has its own queue. */
@@ -13,6 +14,15 @@ record MatrixCase(MatrixAction action, QueueOrigin origin, MessageState state) {
         return (action.name() + "-" + origin + "-" + state)
                 .toLowerCase(Locale.ROOT)
                 .replace('_', '-');
+    }
+
+    String address() {
+        return origin.isQualified() ? queue() + "-address" : queue();
+    }
+
+    /** Returns the other queue of the address, which gets the same messages and must keep them. */
+    Optional<String> sibling() {
+        return origin.isQualified() ? Optional.of(queue() + "-sibling") : Optional.empty();
     }
 
     /** Returns the bodies that are sent to the queue before the action. */
@@ -39,7 +49,7 @@ record MatrixCase(MatrixAction action, QueueOrigin origin, MessageState state) {
      * at each start.
      */
     boolean isDeleted() {
-        return action.effect() == ExpectedEffect.DELETED && origin != QueueOrigin.BROKER_XML;
+        return action.effect() == ExpectedEffect.DELETED && origin != QueueOrigin.BROKER_XML && !origin.isQualified();
     }
 
     @Override

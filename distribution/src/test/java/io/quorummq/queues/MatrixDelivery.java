@@ -21,7 +21,7 @@ record MatrixDelivery(String text, int attempts) {
      */
     static List<MatrixDelivery> all(MatrixClients clients, QueueOrigin origin, String queue, int expected)
             throws JMSException {
-        if (origin == QueueOrigin.CMQ) {
+        if (origin.usesCmq()) {
             return overCmq(clients, queue, expected);
         }
         try (var session = origin.jms(clients).session();

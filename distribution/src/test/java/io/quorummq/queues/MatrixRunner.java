@@ -72,6 +72,11 @@ final class MatrixRunner {
         for (var namesakes : SimilarlyNamedDestinations.of(cell).toList()) {
             namesakes.create(clients);
         }
+        cell.sibling()
+                .ifPresent(sibling -> cell.sent()
+                        .forEach(text -> clients.cmq()
+                                .sendMessage(sibling, text, cell.state().delay())
+                                .join()));
         operator.perform(cell.action(), cell.queue());
         stored.put(cell, held.end());
     }
@@ -94,6 +99,16 @@ final class MatrixRunner {
                     cell.toString(),
                     received,
                     index -> Math.max(shownMin, cell.state().attemptsMax(index)));
+        }
+        if (cell.sibling().isPresent()) {
+            findings.compare(
+                    cell + ", sibling",
+                    cell.sent(),
+                    MatrixDelivery.all(
+                            clients,
+                            cell.origin(),
+                            cell.sibling().get(),
+                            cell.sent().size()));
         }
         if (cell.action().hasDeadLetters()) {
             var dead = cell.action().effect().expectedDeadLetters(cell.state(), cell.sent());

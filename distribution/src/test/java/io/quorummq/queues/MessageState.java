@@ -118,7 +118,7 @@ enum MessageState {
 
     /** Sends the messages of the case and puts them into this state. */
     HeldMessages sendAndHold(MatrixClients clients, MatrixCase cell) throws JMSException {
-        if (cell.origin() == QueueOrigin.CMQ && timeToLive().isZero()) {
+        if (cell.origin().usesCmq() && timeToLive().isZero()) {
             for (var text : cell.sent()) {
                 clients.cmq().sendMessage(cell.queue(), text, delay()).join();
             }

@@ -28,7 +28,22 @@ enum QueueOrigin {
         JmsTestConnections jms(MatrixClients clients) {
             return clients.qpid();
         }
-    };
+    },
+
+    /** Declared with a sibling on an address of another name. */
+    ANYCAST,
+
+    /** Declared with a sibling on a topic. */
+    MULTICAST;
+
+    boolean isQualified() {
+        return this == ANYCAST || this == MULTICAST;
+    }
+
+    /** Returns whether the messages are sent and received over the CMQ API. */
+    boolean usesCmq() {
+        return this == CMQ || isQualified();
+    }
 
     /** Creates the queue, unless it already exists or is auto-created with its first message. */
     void create(MatrixClients clients, String queue) {}

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** A CMQ request written as one line: the action, followed by its parameters as NAME=VALUE. */
-record RequestLine(String text) {
-    CmqReply sendWith(CmqClient cmq) {
+public record RequestLine(String text) {
+    public CmqReply sendWith(CmqClient cmq) {
         var words = List.of(text.split(" "));
         return cmq.call(
                         words.get(0),

@@ -20,7 +20,8 @@ record SimilarlyNamedDestinations(String name, MessageState state) {
      * creates the queue over CMQ, which rejects a name that differs only in case from an existing one.
      */
     static Stream<SimilarlyNamedDestinations> of(MatrixCase cell) {
-        var isMeant = !cell.action().steps().contains(MatrixAction.done("queue create QUEUE"))
+        var isMeant = cell.sibling().isEmpty()
+                && !cell.action().steps().contains(MatrixAction.done("queue create QUEUE"))
                 && switch (cell.state()) {
                     case WAITING -> true;
                     case DELAYED, PAGED, LARGE -> cell.action().effect() != ExpectedEffect.NONE;

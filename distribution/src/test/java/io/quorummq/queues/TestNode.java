@@ -88,7 +88,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
         }
     }
 
-    void command(String words) {
+    public void command(String words) {
         assertThat(errorOf(words)).isEmpty();
     }
 

@@ -19,6 +19,6 @@ public interface QueueAction extends Action {
 
     @Override
     default Route route(RequestParams params) {
-        return Route.toQueue(params);
+        return Route.toQueueOrAlias(params);
     }
 }

@@ -2,8 +2,10 @@
 package io.quorummq.rest.action;
 
 import io.quorummq.core.message.NameRules;
+import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.CmqQueueService;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Says which shards execute a request of a tenant that is spread over several shards. */
 public sealed interface Route {
@@ -24,8 +26,21 @@ public sealed interface Route {
 
     /** Returns the route to a regular queue, or to a temporary queue, which is on the shard of its connection. */
     static Route toQueue(RequestParams params, String parameter) {
-        return params.text(parameter)
-                .<Route>map(name -> NameRules.isGenerated(name) ? new QueueHolder(name) : new Owner(name))
+        return toQueue(params.text(parameter), name -> new NamedQueue(name, false));
+    }
+
+    /** Works like {@link #toQueue(RequestParams)} for sending and receiving, which keep to an alias once they have used it. */
+    static Route toQueueOrAlias(RequestParams params) {
+        return toQueue(params.text("queueName"), name -> new NamedQueue(name, true));
+    }
+
+    /** Returns the route to the shard that would create the queue. */
+    static Route toNewQueue(RequestParams params) {
+        return toQueue(params.text("queueName"), Owner::new);
+    }
+
+    private static Route toQueue(Optional<String> queue, Function<String, Route> regular) {
+        return queue.map(name -> NameRules.isGenerated(name) ? new QueueHolder(name) : regular.apply(name))
                 .orElse(home());
     }
 
@@ -73,6 +88,22 @@ public sealed interface Route {
         @Override
         public boolean isIn(CmqQueueService queues) {
             return queues.management().destinationOf(name).isPresent();
+        }
+    }
+
+    /** Works like {@link QueueHolder} for a regular queue, which is on the shard of its address. Older nodes ask only the owner. */
+    record NamedQueue(String name, boolean acceptsAlias) implements Holder {
+        @Override
+        public Optional<String> firstStop() {
+            return Optional.of(name);
+        }
+
+        @Override
+        public boolean isIn(CmqQueueService queues) {
+            return !queues.allowsQualifiedQueues()
+                    || !QueueName.isValid(name)
+                    || (acceptsAlias && queues.isAlias(name))
+                    || new QueueHolder(name).isIn(queues);
         }
     }
 

@@ -31,6 +31,7 @@ public final class QueueResource {
 
     static final Schema QUEUE = SUMMARY.and(AttributeSchemas.QUEUE)
             .and(
+                    text("address"),
                     flag("paused"),
                     integer("visibleMessages").as("activeMsgNum").required(),
                     integer("leasedMessages").as("inactiveMsgNum").required(),

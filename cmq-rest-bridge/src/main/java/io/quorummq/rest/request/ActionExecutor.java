@@ -14,6 +14,7 @@ import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.remote.TenantPart;
 import io.quorummq.core.tenant.MisroutedException;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.ActionRegistry;
@@ -154,7 +155,9 @@ final class ActionExecutor {
             if (!request.isFromShard() || route instanceof Route.Owner) {
                 route.firstStop().ifPresent(part::requireOwner);
             }
-            var shards = new TenantShards(shardClient::send, shardClient.threads(), part, request);
+            var relay = new CompletableFuture<Optional<Reply>>();
+            var shards = new TenantShards(
+                    (shard, sent) -> shardClient.send(shard, sent, relay), shardClient.threads(), part, request);
             var own = ofShard.with(new RemoteQueues(part, shards));
             var missing = route instanceof Route.Holder holder && !holder.isIn(own) ? holder : null;
             if (request.isFromShard()) {
@@ -170,7 +173,15 @@ final class ActionExecutor {
             if (missing == null) {
                 return performWithAnswers(named, own, params);
             }
-            return shards.relayTo(missing).thenCompose(relayed -> {
+            named.pollingTime(params).ifPresent(atMost -> registerWait(relay, atMost));
+            BackgroundTasks.whenDone(shards.relayTo(missing), (relayed, failure) -> {
+                if (failure == null) {
+                    relay.complete(relayed);
+                } else {
+                    relay.completeExceptionally(failure);
+                }
+            });
+            return relay.thenCompose(relayed -> {
                 isForAnotherShard = relayed.isPresent();
                 return relayed.map(CompletableFuture::completedStage)
                         .orElseGet(() -> performWithAnswers(named, own, params));

@@ -32,15 +32,16 @@ final class ActionRoutesTest {
 
     /** The route of each action when its request has all of the parameters above. */
     private static final String ROUTES = """
-            owner of q: BatchDeleteMessage BatchExtendLease BatchReceiveMessage BatchReleaseMessage BatchSendMessage
-            owner of q: ClearQueue ConfirmTransaction CreateQueue DeadLetterMessage DeclareQueue DeleteMessage DeleteQueue
-            owner of q: ExtendLease GetQueueAttributes PreviewQueueAttributes QueryQueueRoute ReceiveMessage
-            owner of q: ReceiveTransactionQuery ReleaseMessage RewindQueue SendMessage SetQueueAttributes
-            owner of q: UnbindDeadLetterQueue
-            owner of q: cmq:ClearQueue cmq:CreateQueue cmq:DeleteQueue cmq:ModifyQueueAttribute cmq:RewindQueue
-            owner of q: cmq:UnbindDeadLetter tdmq:ClearCmqQueue tdmq:CreateCmqQueue tdmq:DeleteCmqQueue
-            owner of q: tdmq:DescribeCmqQueueDetail tdmq:DescribeMqMsgTrace tdmq:ModifyCmqQueueAttribute
-            owner of q: tdmq:RewindCmqQueue tdmq:SendCmqMsg tdmq:UnbindCmqDeadLetter
+            queue q: BatchDeleteMessage BatchExtendLease BatchReceiveMessage BatchReleaseMessage BatchSendMessage
+            queue q: ClearQueue ConfirmTransaction DeadLetterMessage DeleteMessage DeleteQueue
+            queue q: ExtendLease GetQueueAttributes PreviewQueueAttributes QueryQueueRoute ReceiveMessage
+            queue q: ReceiveTransactionQuery ReleaseMessage RewindQueue SendMessage SetQueueAttributes
+            queue q: UnbindDeadLetterQueue
+            queue q: cmq:ClearQueue cmq:DeleteQueue cmq:ModifyQueueAttribute cmq:RewindQueue
+            queue q: cmq:UnbindDeadLetter tdmq:ClearCmqQueue tdmq:DeleteCmqQueue
+            queue q: tdmq:DescribeCmqQueueDetail tdmq:DescribeMqMsgTrace tdmq:ModifyCmqQueueAttribute
+            queue q: tdmq:RewindCmqQueue tdmq:SendCmqMsg tdmq:UnbindCmqDeadLetter
+            owner of q: CreateQueue DeclareQueue cmq:CreateQueue tdmq:CreateCmqQueue
             owner of t: BatchPublishMessage ClearSubscriptionFilterTags CreateTopic DeclareTopic DeleteTopic
             owner of t: GetSubscriptionAttributes GetTopicAttributes ListSubscriptionByTopic PublishMessage
             owner of t: QueryMessageTrace QueryTopicRoute SetSubscriptionAttributes SetTopicAttributes Subscribe Unsubscribe
@@ -50,8 +51,8 @@ final class ActionRoutesTest {
             owner of t: tdmq:CreateCmqTopic tdmq:DeleteCmqSubscribe tdmq:DeleteCmqTopic tdmq:DescribeCmqSubscriptionDetail
             owner of t: tdmq:DescribeCmqTopicDetail tdmq:ModifyCmqSubscriptionAttribute tdmq:ModifyCmqTopicAttribute
             owner of t: tdmq:PublishCmqMsg DescribeSubscriptions RetrySubscription
-            owner of dead: ListDeadLetterSourceQueues cmq:DescribeDeadLetterSourceQueues
-            owner of dead: tdmq:DescribeCmqDeadLetterSourceQueues
+            queue dead: ListDeadLetterSourceQueues cmq:DescribeDeadLetterSourceQueues
+            queue dead: tdmq:DescribeCmqDeadLetterSourceQueues
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
             holder of queue q: PutMessage RemoveQueue CloseConsumer PauseQueue ResumeQueue SetAckTimeout
             holder of queue q: ListQuarantined ExportQuarantined RetryQuarantined DiscardQuarantined
@@ -90,8 +91,8 @@ final class ActionRoutesTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             PublishMessage,                     TopicName,       t,     owner of t
-            tdmq:UnbindCmqDeadLetter,           sourceQueueName, q,     owner of q
-            QueryMessageTrace,                  queueName,       q,     owner of q
+            tdmq:UnbindCmqDeadLetter,           sourceQueueName, q,     queue q
+            QueryMessageTrace,                  queueName,       q,     queue q
             tdmq:DescribeMqMsgTrace,            topicName,       t,     owner of t
             DeclareQueue,                       address,         t,     owner of t
             DescribeQueues,                     topicName,       t,     owner of t
@@ -118,6 +119,9 @@ final class ActionRoutesTest {
         var route = actions.named(action).route(new RequestParams(parameters));
         if (route instanceof Route.Owner owner) {
             return "owner of " + owner.name();
+        }
+        if (route instanceof Route.NamedQueue queue) {
+            return "queue " + queue.name();
         }
         if (route instanceof Route.QueueHolder holder) {
             return "holder of queue " + holder.name();

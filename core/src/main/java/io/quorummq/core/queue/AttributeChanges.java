@@ -79,6 +79,10 @@ public final class AttributeChanges {
         return new AttributeChanges(values, null, true);
     }
 
+    boolean includes(QueueAttribute attribute) {
+        return values.containsKey(attribute);
+    }
+
     /**
      * Returns these changes with the retention raised to the rewind time if it would be shorter. A replayed message
      * that is older than the retention would expire immediately.

@@ -111,6 +111,16 @@ public interface Broker {
         return List.of();
     }
 
+    /** Describes the queue of exactly this name if it is multicast or not named after its address. */
+    default Optional<QualifiedQueue> findQualified(QueueName name) {
+        return Optional.empty();
+    }
+
+    /** Returns whether {@link #resolve} has taken this name for a queue whose name differs in case. */
+    default boolean isAlias(QueueName name) {
+        return false;
+    }
+
     /** Returns the queue with exactly this name, or else the one whose CMQ name differs only in case. */
     Optional<QueueRecord> find(QueueName name);
 

@@ -41,6 +41,11 @@ public final class CmqQueue {
         return queue;
     }
 
+    /** Describes the queue if it is multicast or not named after its address. */
+    public Optional<QualifiedQueue> qualified() {
+        return broker.findQualified(queue.name());
+    }
+
     /** Returns the caller's tenant, which the name of a temporary queue does not reveal. */
     public TenantName tenant() {
         return queues.tenant();
@@ -67,7 +72,17 @@ public final class CmqQueue {
      */
     public CompletionStage<CmqQueue> setFrom(Function<QueueAttributes, AttributeChanges> changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
-        return queues.change(broker, queue.name(), now -> update(now, changed(now, changes.apply(now.attributes()))));
+        return queues.change(broker, queue.name(), now -> {
+            var wanted = changes.apply(now.attributes());
+            var updated = update(now, changed(now, wanted));
+            if (!wanted.includes(QueueAttribute.ACK_TIMEOUT) || qualified().isEmpty()) {
+                return updated;
+            }
+            // The attribute replaces a timeout from the time when such a queue could have no attributes.
+            return updated.thenCompose(result -> queues.management()
+                    .setAckTimeout(now.name().value(), Duration.ZERO)
+                    .thenApply(removed -> result));
+        });
     }
 
     /** Previews {@link #set} without changing anything. Fails in the same cases. */
@@ -81,6 +96,10 @@ public final class CmqQueue {
 
     private QueueAttributes changed(QueueRecord now, AttributeChanges changes) {
         var after = changes.applyTo(now.attributes(), queues.limits());
+        qualified().ifPresent(found -> {
+            found.requireLevel(broker.level());
+            found.requireSupported(after);
+        });
         // Otherwise, the commit and rollback decisions of JMS producers would be delivered as ordinary messages.
         if (QueueAttribute.TRANSACTION.of(now.attributes()) > QueueAttribute.TRANSACTION.of(after)) {
             var undecided = broker.halfMessages(now).count();
@@ -173,7 +192,7 @@ public final class CmqQueue {
 
     private List<NewMessage> accepted(List<NewMessage> messages) {
         var policies = broker.policies();
-        var address = queue.name().address();
+        var address = qualified().map(QualifiedQueue::address).orElseGet(queue.name()::address);
         return messages.stream()
                 .map(message -> policies.apply(queues.account(), address, message))
                 .toList();

@@ -3,6 +3,7 @@ package io.quorummq.core.queue;
 
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.ListCache;
 import io.quorummq.core.Page;
@@ -256,6 +257,7 @@ public final class CmqQueueService {
                 var queue = remote.isRemote(own)
                         ? remote.get(own).name()
                         : QueueNameResolver.resolve(broker, own).name();
+                QueueReferences.requireTarget(broker, queue, "queueName");
                 require(broker, Permission.SEND, queue);
                 return queue;
             }
@@ -339,10 +341,22 @@ public final class CmqQueueService {
     /** Sets the acknowledgement timeout of a durable queue of any kind by its exact name. Zero removes it. */
     public CompletionStage<Void> setAckTimeout(String name, long seconds) {
         var change = AttributeChanges.none().with(QueueAttribute.ACK_TIMEOUT, seconds);
-        var known = findRegular(name);
+        var known = findRegular(name)
+                .filter(queue -> allowsQualifiedQueues()
+                        || broker().findQualified(queue.name()).isEmpty());
         return known.isPresent()
                 ? new CmqQueue(broker(), known.get(), this).set(change).thenAccept(changed -> {})
                 : management().setAckTimeout(name, Duration.ofSeconds(seconds));
+    }
+
+    /** Returns whether every node can serve the queues that are multicast or not named after their address. */
+    public boolean allowsQualifiedQueues() {
+        return broker().level().allows(FeatureLevel.QUALIFIED_QUEUES);
+    }
+
+    /** Returns whether sends and receives already use this name for a queue of this shard whose name differs in case. */
+    public boolean isAlias(String name) {
+        return QueueName.isValid(name) && broker().isAlias(new QueueName(tenant, name));
     }
 
     private Optional<QueueRecord> findRegular(String exactName) {

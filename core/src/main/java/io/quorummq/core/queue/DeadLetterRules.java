@@ -28,6 +28,7 @@ final class DeadLetterRules {
             return attributes;
         }
         var name = policy.get().target().withTenant(source.tenant());
+        QueueReferences.requireTarget(broker, name, "deadLetterQueue");
         var found = broker.find(name).map(QueueReferences::infoOf).or(() -> remote.find(name));
         if (found.map(QueueInfo::name).orElse(name).equals(source) || (found.isEmpty() && name.matches(source))) {
             throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "a queue other than the source queue");

@@ -33,7 +33,15 @@ public final class QueueReferences {
 
     /** Answers {@link io.quorummq.core.remote.OtherShards#find} for a name that this shard owns. */
     public QueueInfo findLocal(QueueName name) {
+        requireTarget(broker, name, "queueName");
         return infoOf(QueueNameResolver.ignoringCase(broker, name));
+    }
+
+    /** Rejects a queue of this shard to which a dead-letter policy or a subscription cannot deliver. */
+    static void requireTarget(Broker broker, QueueName name, String parameter) {
+        broker.find(name).flatMap(queue -> broker.findQualified(queue.name())).ifPresent(queue -> {
+            throw queue.invalidTarget(parameter);
+        });
     }
 
     static QueueInfo infoOf(QueueRecord queue) {

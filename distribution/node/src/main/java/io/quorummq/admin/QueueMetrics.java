@@ -48,7 +48,7 @@ final class QueueMetrics implements PerShardMeters.Group {
         queues = new QueueMeters(registry, labels);
         tenants = new TenantMeters(registry, labels);
         others = MultiGauge.builder("quorummq.other.queue.messages")
-                .description("Messages in a durable queue that has an extended name or that "
+                .description("Messages in a durable queue that is qualified, has an extended name, or that "
                         + "CMQ actions cannot use, such as a subscription")
                 .tags(labels)
                 .register(registry);

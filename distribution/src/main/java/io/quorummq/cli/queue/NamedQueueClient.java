@@ -31,10 +31,10 @@ record NamedQueueClient(CmqClient client, String name) {
                         summary().orElseThrow(() -> new IllegalStateException("there is no queue " + name))));
     }
 
-    /** Scripts read the members of {@code queue list} from the description of a queue with an extended name. */
+    /** Scripts read the members of {@code queue list} from the description of a qualified queue or one with an extended name. */
     private QueueDescription attributes() {
         var members = new LinkedHashMap<>(client.queueAttributes(name).join().members());
-        if (!NameRules.isCmqName(name)) {
+        if (!NameRules.isCmqName(name) || members.containsKey("address")) {
             summary().ifPresent(summary -> summary.forEach(members::putIfAbsent));
         }
         return new QueueDescription(members);
@@ -100,13 +100,34 @@ record NamedQueueClient(CmqClient client, String name) {
         if (!delay.isZero()) {
             parameters.put("delaySeconds", Long.toString(delay.toSeconds()));
         }
-        return withFallback(() -> client.callAndWait("SendMessage", parameters).text("msgId"), () -> {
-            if (!delay.isZero() || fields.containsKey("deduplicationId")) {
+        var mayPut = delay.isZero() && !fields.containsKey("deduplicationId");
+        return withFallback(() -> sendOrPut(parameters, mayPut), () -> {
+            if (!mayPut) {
                 throw new IllegalStateException((delay.isZero() ? "--deduplication-id" : "--delay")
                         + " is supported only for queues that are visible to the CMQ API, and " + name + " is not");
             }
             return client.callAndWait("PutMessage", parameters).text("msgId");
         });
+    }
+
+    /** Scripts rely on storing a message in a qualified queue regardless of its filter, as in any subscription. */
+    private String sendOrPut(Map<String, String> parameters, boolean mayPut) {
+        try {
+            return client.callAndWait("SendMessage", parameters).text("msgId");
+        } catch (CompletionException e) {
+            if (mayPut && CmqErrorResponseException.is(e, CmqError.PARAMETERS_ERROR) && isQualifiedWithFilter()) {
+                return client.callAndWait("PutMessage", parameters).text("msgId");
+            }
+            throw e;
+        }
+    }
+
+    private boolean isQualifiedWithFilter() {
+        return summary()
+                        .map(ResponseRow::new)
+                        .filter(queue -> !queue.text("filter").isEmpty())
+                        .isPresent()
+                && client.queueAttributes(name).join().members().containsKey("address");
     }
 
     private Map<String, String> nameParameter() {

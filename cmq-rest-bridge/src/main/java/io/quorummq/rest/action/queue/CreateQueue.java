@@ -19,6 +19,6 @@ public final class CreateQueue implements Action {
 
     @Override
     public Route route(RequestParams params) {
-        return Route.toQueue(params);
+        return Route.toNewQueue(params);
     }
 }

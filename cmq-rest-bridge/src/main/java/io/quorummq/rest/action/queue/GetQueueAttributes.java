@@ -52,6 +52,7 @@ public final class GetQueueAttributes implements Action {
         if (counts.isCounting()) {
             members.put("counting", 1);
         }
+        queue.qualified().ifPresent(found -> members.put("address", found.relativeAddress()));
         queues.visibleShard().ifPresent(shard -> members.put("shard", shard));
         members.put("createUin", 0);
         members.put("tags", List.of());

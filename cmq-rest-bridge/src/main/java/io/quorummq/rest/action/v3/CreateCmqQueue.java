@@ -30,6 +30,6 @@ record CreateCmqQueue(V3ApiVersion version) implements Action {
 
     @Override
     public Route route(RequestParams params) {
-        return Route.toQueue(params);
+        return Route.toNewQueue(params);
     }
 }

@@ -4,20 +4,62 @@ package io.quorummq.core.artemis.extension;
 import io.quorummq.core.message.QueueName;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
-/** Maps queue names to Artemis addresses. The Artemis queue has the same name as its address. */
+/**
+ * Relates queues to their addresses. A <em>plain</em> queue is the anycast queue that is named after its address. Any other
+ * is <em>qualified</em>: a sender can single it out only as {@code address::queue}.
+ */
 public final class QueueAddress {
+    private static final Pattern AUTOMATIC_FILTER =
+            Pattern.compile(Message.HDR_ORIGINAL_ADDRESS + " = '((?:[^']|'')*+)'");
+
     private QueueAddress() {}
 
-    /** Returns the address of the named queue. */
+    /** Returns the queue's name in Artemis, which is also the address of a plain queue. */
     public static SimpleString of(QueueName name) {
         return SimpleString.of(name.address());
+    }
+
+    public static boolean isPlain(Queue queue) {
+        return queue.getRoutingType() == RoutingType.ANYCAST && queue.getName().equals(queue.getAddress());
+    }
+
+    /** Returns the name to which a client sends the messages for this queue. */
+    public static SimpleString destinationOf(Queue queue) {
+        return isPlain(queue) ? queue.getAddress() : qualifiedName(queue);
+    }
+
+    public static SimpleString qualifiedName(Queue queue) {
+        return CompositeAddress.toFullyQualified(queue.getAddress(), queue.getName());
+    }
+
+    /** Returns whether the broker has created the queue for the dead letters or expired messages of one address. */
+    public static boolean isAutomatic(Queue queue) {
+        var filter = queue.getFilter();
+        return queue.isAutoCreated()
+                && filter != null
+                && filter.getFilterString().startsWith(Message.HDR_ORIGINAL_ADDRESS);
+    }
+
+    /** Returns the address whose messages an {@linkplain #isAutomatic automatic} queue collects. */
+    public static Optional<SimpleString> collectedAddress(Queue queue) {
+        return Optional.of(queue)
+                .filter(QueueAddress::isAutomatic)
+                .map(automatic -> AUTOMATIC_FILTER.matcher(
+                        automatic.getFilter().getFilterString().toString()))
+                .filter(Matcher::lookingAt)
+                .map(filter -> SimpleString.of(filter.group(1).replace("''", "'")));
     }
 
     /** Returns the configuration of a queue created through the CMQ API, which is durable and is not auto-deleted. */

@@ -18,6 +18,7 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.apache.activemq.artemis.utils.SecurityFormatter;
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +140,28 @@ public final class AuthorizationPolicy {
                         permission,
                         address.toString(),
                         null);
+    }
+
+    /**
+     * Checks an operation on one queue as Artemis does for a client. A setting for exactly {@code address::queue} replaces
+     * that of the address.
+     */
+    boolean allow(Credential credential, CheckType permission, SimpleString address, @Nullable SimpleString queue) {
+        if (queue == null
+                || !credential.isRestricted(areSet)
+                || permission == CheckType.CREATE_ADDRESS
+                || permission == CheckType.DELETE_ADDRESS) {
+            return allow(credential, permission, address);
+        }
+        var settings = server.get().getSecurityRepository();
+        var bare = address.toString();
+        var qualified = CompositeAddress.toFullyQualified(bare, queue.toString());
+        return allow(
+                credential,
+                settings.getMatch(settings.containsExactMatch(qualified) ? qualified : bare),
+                permission,
+                bare,
+                null);
     }
 
     public TenantResolver owners() {

@@ -2,12 +2,16 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.tenant.TenantName;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /**
  * Checks the permissions of CMQ callers on queues and topics. A credential has the same permissions as it has over JMS.
@@ -26,7 +30,16 @@ public final class CallerPermissions {
      * Returns an empty result if the operation is allowed.
      */
     public Optional<String> missingPermission(String account, Permission permission, SimpleString address) {
-        var lacking = findMissingPermission(account, permission, address);
+        return logged(account, permission, address, findMissingPermission(account, permission, address, false));
+    }
+
+    /** Works like {@link #missingPermission} for the queue with this {@linkplain QueueAddress#destinationOf destination}. */
+    public Optional<String> missingOnQueue(String account, Permission permission, SimpleString destination) {
+        return logged(account, permission, destination, findMissingPermission(account, permission, destination, true));
+    }
+
+    private Optional<String> logged(
+            String account, Permission permission, SimpleString address, Optional<String> lacking) {
         if (permission != Permission.SEE) {
             lacking.ifPresent(missing -> security.logDenial(account, "a CMQ client", missing, address.toString()));
         }
@@ -54,26 +67,31 @@ public final class CallerPermissions {
                 .isEmpty();
     }
 
-    private Optional<String> findMissingPermission(String account, Permission permission, SimpleString address) {
+    private Optional<String> findMissingPermission(
+            String account, Permission permission, SimpleString name, boolean isQueue) {
+        var address = isQueue ? CompositeAddress.extractAddressName(name) : name;
+        Function<CheckType, Optional<String>> missing = type -> {
+            // The producer of a plain queue names only its address.
+            var namesQueue = isQueue && (type != CheckType.SEND || CompositeAddress.isFullyQualified(name));
+            return security.missingPermission(
+                    account, address, namesQueue ? CompositeAddress.extractQueueName(name) : null, List.of(type));
+        };
         return switch (permission) {
-            case SEND -> security.missingPermission(account, address, CheckType.SEND);
-            case RECEIVE -> security.missingPermission(account, address, CheckType.CONSUME);
-            case BROWSE ->
-                security.missingPermission(account, address, CheckType.CONSUME)
-                        .flatMap(consume -> security.missingPermission(account, address, CheckType.BROWSE));
+            case SEND -> missing.apply(CheckType.SEND);
+            case RECEIVE -> missing.apply(CheckType.CONSUME);
+            case BROWSE -> missing.apply(CheckType.CONSUME).flatMap(consume -> missing.apply(CheckType.BROWSE));
             case CREATE ->
-                server.getAddressInfo(address) == null
-                        ? security.missingPermission(
-                                account, address, CheckType.CREATE_DURABLE_QUEUE, CheckType.CREATE_ADDRESS)
-                        : security.missingPermission(account, address, CheckType.CREATE_DURABLE_QUEUE);
-            case CHANGE ->
-                security.missingPermission(account, address, CheckType.CREATE_DURABLE_QUEUE, CheckType.CONSUME);
+                missing.apply(CheckType.CREATE_DURABLE_QUEUE)
+                        .or(() -> server.getAddressInfo(address) == null
+                                ? missing.apply(CheckType.CREATE_ADDRESS)
+                                : Optional.empty());
+            case CHANGE -> missing.apply(CheckType.CREATE_DURABLE_QUEUE).or(() -> missing.apply(CheckType.CONSUME));
             case DELETE ->
-                security.missingPermission(account, address, CheckType.DELETE_DURABLE_QUEUE, CheckType.DELETE_ADDRESS);
+                missing.apply(CheckType.DELETE_DURABLE_QUEUE).or(() -> missing.apply(CheckType.DELETE_ADDRESS));
             case SEE ->
                 Stream.of(CheckType.SEND, CheckType.CONSUME, CheckType.BROWSE, CheckType.CREATE_DURABLE_QUEUE)
-                                .anyMatch(any -> security.missingPermission(account, address, any)
-                                        .isEmpty())
+                                .map(missing)
+                                .anyMatch(Optional::isEmpty)
                         ? Optional.empty()
                         : Optional.of("send, consume or browse");
         };

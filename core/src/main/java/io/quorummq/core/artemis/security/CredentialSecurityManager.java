@@ -15,7 +15,7 @@ import io.quorummq.core.tenant.TenantName;
 import java.security.Principal;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -389,10 +389,15 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
      * callers that do not connect through Artemis.
      */
     public Optional<String> missingPermission(String secretId, SimpleString address, CheckType... needed) {
+        return missingPermission(secretId, address, null, List.of(needed));
+    }
+
+    Optional<String> missingPermission(
+            String secretId, SimpleString address, @Nullable SimpleString queue, List<CheckType> needed) {
         var credential = accounts.find(secretId);
-        return Arrays.stream(needed)
+        return needed.stream()
                 .filter(permission -> credential.isEmpty()
-                        || !permissions.allow(credential.get(), permission, address)
+                        || !permissions.allow(credential.get(), permission, address, queue)
                         // These callers never create temporary addresses.
                         || (permission == CheckType.CREATE_ADDRESS && isOnlyExempt(secretId, permission, address)))
                 .findFirst()

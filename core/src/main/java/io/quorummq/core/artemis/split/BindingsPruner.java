@@ -153,7 +153,8 @@ final class BindingsPruner implements LoaderCallback {
             case TenantRecords.KIND -> !TenantName.isValid(key) || side.keepsRecordOf(new TenantName(key));
             case "quorummq.queue" ->
                 QueueRecords.nameOfKey(key)
-                        .map(name -> side.keeps(name.tenant(), name.address()))
+                        .map(name -> side.keeps(
+                                name.tenant(), QueueRecords.addressOfKey(key).orElse(name.address())))
                         .orElse(side.keeps(TenantName.DEFAULT));
             case "quorummq.topic", "quorummq.spelling" -> keptAddresses.test(key);
             case "quorummq.subscription" ->

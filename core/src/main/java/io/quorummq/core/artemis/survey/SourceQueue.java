@@ -34,7 +34,6 @@ public record SourceQueue(String name, String address, Kind kind, boolean isForC
                 isInternal ? Kind.INTERNAL : isTopic ? Kind.SUBSCRIPTION : Kind.QUEUE,
                 !isInternal
                         && !isTopic
-                        && queue.getName().equals(queue.getAddress())
                         && !Boolean.TRUE.equals(queue.isLastValue())
                         && queue.getLastValueKey() == null
                         && QueueName.isValid(queue.getName().toString()),

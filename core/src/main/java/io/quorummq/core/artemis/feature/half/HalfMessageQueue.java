@@ -43,7 +43,6 @@ import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
-import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -261,11 +260,8 @@ final class HalfMessageQueue implements HalfMessages {
         try {
             var isDelayed = MessageMapper.dueMillis(message) > clock.millis();
             policy.check(SendPath.HALF_COMMIT, ApiSend.forward(queue, List.of(message), isDelayed));
-            var toQueue = new RoutingContextImpl(tx)
-                    .setRoutingType(RoutingType.ANYCAST)
-                    .setDuplicateDetection(false);
-            var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
-            outcome = MessageRouter.of(server).route(stored, Origin.HALF_MESSAGE, toQueue);
+            var context = new RoutingContextImpl(tx).setDuplicateDetection(false);
+            outcome = MessageRouter.of(server).routeTo(queue, message, Origin.HALF_MESSAGE, context);
         } catch (CmqException | ActiveMQAddressFullException full) {
             throw CmqError.CONFIRMATION_FAILED.naming(String.valueOf(full.getMessage()));
         }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.half;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -70,7 +71,12 @@ public final class JmsHalfMessageHandler {
     /** Prepares, commits or rolls back a half message. The session's response is held until the result is durable. */
     public void perform(ServerSession session, GateQueue queue, Message message, boolean isInTransaction)
             throws Exception {
-        server.getSecurityStore().check(queue.getAddress(), CheckType.SEND, session);
+        server.getSecurityStore()
+                .check(
+                        queue.getAddress(),
+                        QueueAddress.isPlain(queue) ? null : queue.getName(),
+                        CheckType.SEND,
+                        session);
         var step = String.valueOf(message.getObjectProperty(STEP));
         if (isInTransaction || message.isLargeMessage()) {
             throw CmqError.OPERATION_NOT_ALLOWED.because(
@@ -97,7 +103,7 @@ public final class JmsHalfMessageHandler {
         }
         server.getSecurityStore().check(SimpleString.of(replyTo), CheckType.SEND, session);
         message.setAddress(queue.getAddress());
-        rules.check(session, message, queue.getAddress());
+        rules.check(session, message, QueueAddress.destinationOf(queue));
         if (!message.isDurable()) {
             DurabilityUpgrade.makeDurable(message);
         }

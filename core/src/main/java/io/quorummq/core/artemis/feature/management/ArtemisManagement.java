@@ -76,7 +76,7 @@ record ArtemisManagement(
     @Override
     public List<MessageMove> moves() {
         return tenantMoves().stream()
-                .filter(move -> operator.canSee(move.address()))
+                .filter(move -> operator.canSeeQueue(move.sourceDestination()))
                 .map(RunningMove::progress)
                 .toList();
     }
@@ -87,7 +87,7 @@ record ArtemisManagement(
                 .orElseThrow(() -> CmqError.PARAMETERS_ERROR
                         .because("moveId", moveId, "a move id listed by DescribeMoves")
                         .withKind(ErrorKind.MOVE_NOT_FOUND));
-        operator.require("moveId", moveId, Permission.RECEIVE, move.address());
+        operator.requireOnQueue("moveId", moveId, Permission.RECEIVE, move.sourceDestination());
         return move.cancel();
     }
 

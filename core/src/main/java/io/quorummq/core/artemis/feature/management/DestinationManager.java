@@ -98,7 +98,6 @@ record DestinationManager(ActiveMQServer server, OperatorAccess operator) {
 
     void remove(String name) throws Exception {
         var queue = operator.queue("queueName", name, Permission.DELETE);
-        new DeletionRules(server).requireUnused(queue);
-        server.destroyQueue(queue.getName(), null, false, true, queue.getRoutingType() == RoutingType.ANYCAST);
+        new DeletionRules(server).deleteUnused(queue);
     }
 }

@@ -84,7 +84,9 @@ final class MoveBatch {
         var target = found.get();
         targets.put(ref.getMessageID(), target);
         var refusal = refusals.computeIfAbsent(
-                name, first -> errorOf(() -> operator.require("sourceQueue", name, Permission.SEND, target.address())));
+                name,
+                first -> errorOf(
+                        () -> operator.requireOnQueue("sourceQueue", name, Permission.SEND, target.destination())));
         return refusal.isEmpty()
                 ? errorOf(() ->
                         target.local().ifPresent(queue -> MessageTransferService.requireSize(queue, ref.getMessage())))

@@ -5,6 +5,7 @@ import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.tenant.TenantName;
@@ -14,6 +15,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /**
  * Determines which queues one credential may manage.
@@ -50,7 +52,7 @@ record OperatorAccess(
                 .filter(queue -> isClientQueue(queue)
                         && (queue.isTemporary()
                                 ? isManager && isInTenant(queue.getAddress())
-                                : canSee(queue.getAddress())));
+                                : canSeeQueue(QueueAddress.destinationOf(queue))));
     }
 
     private static boolean isClientQueue(Queue queue) {
@@ -60,7 +62,7 @@ record OperatorAccess(
     /** Returns the queue named by a request parameter, after checking the given permission on it. */
     Queue queue(String parameter, String name, Permission permission) {
         var queue = findNamed(name).orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, name));
-        require(parameter, name, permission, queue.getAddress());
+        requireOnQueue(parameter, name, permission, QueueAddress.destinationOf(queue));
         return queue;
     }
 
@@ -85,7 +87,25 @@ record OperatorAccess(
     }
 
     void require(String parameter, String value, Permission permission, SimpleString address) {
-        missingPermission(permission, address).ifPresent(missing -> {
+        reject(parameter, value, missingPermission(permission, address));
+    }
+
+    /** Checks a permission on the queue with this {@linkplain QueueAddress#destinationOf destination}. */
+    void requireOnQueue(String parameter, String value, Permission permission, SimpleString destination) {
+        reject(parameter, value, missingOnQueue(permission, destination));
+    }
+
+    boolean canSeeQueue(SimpleString destination) {
+        return isInTenant(CompositeAddress.extractAddressName(destination))
+                && missingOnQueue(Permission.SEE, destination).isEmpty();
+    }
+
+    private Optional<String> missingOnQueue(Permission permission, SimpleString destination) {
+        return account.isEmpty() ? Optional.empty() : permissions.missingOnQueue(account, permission, destination);
+    }
+
+    private static void reject(String parameter, String value, Optional<String> lacking) {
+        lacking.ifPresent(missing -> {
             throw CmqError.NO_PERMISSION.because(
                     parameter, value, "names on which a role of this SecretId has the permission " + missing);
         });

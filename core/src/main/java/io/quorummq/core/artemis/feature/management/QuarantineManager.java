@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.unreadable.MessageExport;
 import io.quorummq.core.artemis.queue.Quarantine;
 import io.quorummq.core.artemis.queue.QuarantiningQueue;
@@ -109,7 +110,7 @@ record QuarantineManager(OperatorAccess operator, String name, FutureExecutor co
                 .filter(QuarantiningQueue.class::isInstance)
                 .map(QuarantiningQueue.class::cast)
                 .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", name));
-        operator.require("queueName", name, permission, queue.getAddress());
+        operator.requireOnQueue("queueName", name, permission, QueueAddress.destinationOf(queue));
         return queue.quarantine();
     }
 

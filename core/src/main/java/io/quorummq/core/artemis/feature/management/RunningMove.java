@@ -6,6 +6,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageMove.State;
@@ -106,7 +107,7 @@ final class RunningMove {
                 .or(() -> MoveTarget.findRemote(name, operator, remote)
                         .filter(found -> InternalQueues.of(found.name()).isEmpty()))
                 .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("targetQueue", name));
-        operator.require("targetQueue", name, Permission.SEND, target.address());
+        operator.requireOnQueue("targetQueue", name, Permission.SEND, target.destination());
         if (target.name().equals(queue.getName())) {
             throw CmqError.PARAMETERS_ERROR.because("targetQueue", name, "a queue other than queueName");
         }
@@ -119,6 +120,10 @@ final class RunningMove {
 
     SimpleString address() {
         return source.getAddress();
+    }
+
+    SimpleString sourceDestination() {
+        return QueueAddress.destinationOf(source);
     }
 
     CompletionStage<MessageMove> cancel() {

@@ -21,6 +21,7 @@ import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.server.transformer.Transformer;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,8 @@ final class QueueForwarder implements Divert {
     @Override
     public void route(Message message, RoutingContext context) throws Exception {
         context.setReusable(false);
-        if (context.getRoutingType() != RoutingType.MULTICAST && !isForTopicOnly(context)) {
+        var isForOneQueue = CompositeAddress.isFullyQualified(message.getAddressSimpleString());
+        if (isForOneQueue || (context.getRoutingType() != RoutingType.MULTICAST && !isForTopicOnly(context))) {
             return;
         }
         var target = queue;

@@ -58,6 +58,7 @@ import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.OutboxFlushResult;
 import io.quorummq.core.queue.OutboxStatus;
+import io.quorummq.core.queue.QualifiedQueue;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
@@ -80,6 +81,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -88,7 +90,7 @@ import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFound
 /** Implements the broker interface of the CMQ API on the queues of an embedded Artemis server. */
 public final class ArtemisBroker implements Broker {
     private final ActiveMQServer server;
-    private final DuplicateSendHandler repeatedSends;
+
     private final EngineContext context;
     private final BalanceAuditor auditor;
     private final CallerPermissions permissions;
@@ -119,7 +121,6 @@ public final class ArtemisBroker implements Broker {
             DeferredResponses answers,
             Credentials credentials) {
         this.server = server;
-        this.repeatedSends = repeatedSends;
         this.context = context;
         this.auditor = new BalanceAuditor(server, context);
         this.traces = context.part(TraceEngine.class);
@@ -279,7 +280,21 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public Optional<String> missingPermission(String account, Permission permission, QueueName name) {
-        return permissions.missingPermission(account, permission, QueueAddress.of(name));
+        var destination =
+                lookup.findQualified(name).map(QueueAddress::qualifiedName).orElseGet(() -> QueueAddress.of(name));
+        return permissions.missingOnQueue(account, permission, destination);
+    }
+
+    @Override
+    public Optional<QualifiedQueue> findQualified(QueueName name) {
+        return lookup.findQualified(name)
+                .map(queue -> new QualifiedQueue(
+                        name, queue.getAddress().toString(), queue.getRoutingType() == RoutingType.MULTICAST));
+    }
+
+    @Override
+    public boolean isAlias(QueueName name) {
+        return spellings.contains(name);
     }
 
     @Override
@@ -338,8 +353,7 @@ public final class ArtemisBroker implements Broker {
     @Override
     public CompletionStage<Void> delete(QueueRecord queue) {
         return control.call(() -> {
-            new DeletionRules(server).requireUnused(gate(queue.name()));
-            server.destroyQueue(QueueAddress.of(queue.name()), null, false, true, true);
+            new DeletionRules(server).deleteUnused(gate(queue.name()));
             return null;
         });
     }
@@ -353,9 +367,7 @@ public final class ArtemisBroker implements Broker {
         try (var operation = new StorageOperation(server)) {
             // Clear the duplicate IDs first, so that a retried send is not reported as a duplicate of a deleted
             // message.
-            if (queue.getName().equals(queue.getAddress())) {
-                repeatedSends.ids(queue.getAddress()).clear();
-            }
+            sender.forgetIds(queue);
             queue.deleteAllReferences();
             return operation.whenDurable(queue).thenAccept(cleared -> {});
         } catch (Exception e) {
@@ -450,7 +462,8 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public boolean isOnlyReceiver(QueueName queue) {
-        return context.part(OutboxEngine.class).control().isOnlyReceiver(queue);
+        return lookup.findQualified(queue).isEmpty()
+                && context.part(OutboxEngine.class).control().isOnlyReceiver(queue);
     }
 
     @Override

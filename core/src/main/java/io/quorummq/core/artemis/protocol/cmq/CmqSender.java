@@ -27,9 +27,8 @@ import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.api.core.RoutingType;
-import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
@@ -65,7 +64,7 @@ final class CmqSender {
     CompletableFuture<List<MessageId>> sendOnce(
             GateQueue queue, QueueRecord rules, List<NewMessage> messages, DeduplicationId id) {
         requireOpen(queue);
-        var key = IdempotentSender.Key.ofQueue(queue.getAddress(), queue.getID(), id);
+        var key = IdempotentSender.Key.ofQueue(queue, id);
         return sendsOnce.send(key, messages.size(), new IdempotentSender.Send() {
             @Override
             public void check() {
@@ -77,6 +76,11 @@ final class CmqSender {
                 return CmqSender.this.store(queue, messages, newIds(shown.size()), shown, tx);
             }
         });
+    }
+
+    /** Lets the deduplication ids of a queue be used again. */
+    void forgetIds(Queue queue) throws Exception {
+        sendsOnce.forget(queue);
     }
 
     private List<MessageId> newIds(int count) {
@@ -137,9 +141,8 @@ final class CmqSender {
     }
 
     private void route(GateQueue queue, Message message, @Nullable Transaction tx) throws Exception {
-        var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
-        var toQueue = new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST);
-        if (MessageRouter.of(server).route(stored, Origin.HTTP, toQueue) instanceof NotStored failure) {
+        if (MessageRouter.of(server).routeTo(queue, message, Origin.HTTP, new RoutingContextImpl(tx))
+                instanceof NotStored failure) {
             var filter = queue.getFilter();
             throw failure.reason() != MessageEnd.FILTERED || filter == null
                     ? CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName())

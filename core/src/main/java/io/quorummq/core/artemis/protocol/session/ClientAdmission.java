@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.protocol.reconnect.ReconnectRegistry;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.ClientSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
@@ -29,7 +30,6 @@ import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.remoting.CloseListener;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
@@ -157,10 +157,7 @@ public final class ClientAdmission {
 
     @Nullable
     GateQueue queueAt(SimpleString address) {
-        return server.getPostOffice().getBinding(address) instanceof LocalQueueBinding bound
-                        && bound.getQueue() instanceof GateQueue queue
-                ? queue
-                : null;
+        return new QueueLookup(server, context.queues()).queueAt(address).orElse(null);
     }
 
     /** Counts a message against the limits of its tenant and queue, or rejects it. */

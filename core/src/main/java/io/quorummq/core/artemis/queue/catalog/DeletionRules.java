@@ -72,6 +72,12 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
         });
     }
 
+    /** Deletes a queue for an API caller, unless {@link #requireUnused} objects. A topic outlives its last queue. */
+    public void deleteUnused(Queue queue) throws Exception {
+        requireUnused(queue);
+        server.destroyQueue(queue.getName(), null, false, true, queue.getRoutingType() == RoutingType.ANYCAST);
+    }
+
     /** Rejects an attempt to delete an anycast queue as if it were a subscription with the same name. */
     private static void requireSubscription(Queue queue) throws ActiveMQException {
         if (queue.getRoutingType() == RoutingType.ANYCAST) {

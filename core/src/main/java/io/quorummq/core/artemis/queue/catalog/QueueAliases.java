@@ -72,6 +72,11 @@ public final class QueueAliases implements EnginePart, ActiveMQServerQueuePlugin
                 .ifPresentOrElse(queue -> remember(spelling, queue), () -> forget(spelling));
     }
 
+    /** Returns whether callers have used this name for a queue whose name differs in case. */
+    public boolean contains(QueueName name) {
+        return name.isCmqName() && meant.containsKey(name.address());
+    }
+
     /** Resolves the name used in a send or receive request to a queue. */
     public Optional<GateQueue> queue(QueueName name) {
         if (!name.isCmqName()) {

@@ -26,6 +26,7 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a name to a queue, or to the subscription, divert or other object that uses that name in the broker. Artemis
@@ -46,7 +47,7 @@ public final class QueueLookup {
                 || !queue.isDurable()
                 || queue.isTemporary()
                 || queue.isNonDestructive()
-                || !isClientQueue(queue)) {
+                || !isShared(queue)) {
             return Optional.empty();
         }
         return gate.rules()
@@ -64,13 +65,23 @@ public final class QueueLookup {
         return TenantResolver.isReserved(server.getConfiguration(), name.tenant(), name.value());
     }
 
-    private static boolean isClientQueue(Queue queue) {
-        return isQueueOfItsAddress(queue) && !queue.isInternalQueue();
+    /** Returns whether the queue belongs neither to the broker nor, as a subscription, to a client. */
+    private static boolean isShared(Queue queue) {
+        return !queue.isInternalQueue()
+                && (queue.getRoutingType() == RoutingType.ANYCAST
+                        || queue.isConfigurationManaged()
+                        || (QueueAddress.isAutomatic(queue) && queue.getUser() == null));
     }
 
-    /** Returns whether messages sent to the queue's name are routed to this queue. */
-    private static boolean isQueueOfItsAddress(Queue queue) {
-        return queue.getRoutingType() == RoutingType.ANYCAST && queue.getName().equals(queue.getAddress());
+    /** Returns the queue with exactly this name if it is {@linkplain QueueAddress qualified}, without locking the post office. */
+    public Optional<GateQueue> findQualified(QueueName name) {
+        for (var queue : queues.namedIgnoringCase(QueueAddress.of(name))) {
+            if (!QueueAddress.isPlain(queue)
+                    && nameOf(queue).filter(name::equals).isPresent()) {
+                return Optional.of(queue);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the queue with exactly this name. */
@@ -91,17 +102,19 @@ public final class QueueLookup {
     /** Returns the temporary queue at the name's address, whichever tenant owns it. */
     public Optional<GateQueue> temporaryAt(QueueName name) {
         return queueNamed(QueueAddress.of(name))
-                .filter(queue -> queue.isTemporary() && isClientQueue(queue) && !isReserved(name))
+                .filter(queue ->
+                        queue.isTemporary() && QueueAddress.isPlain(queue) && isShared(queue) && !isReserved(name))
                 .filter(GateQueue.class::isInstance)
                 .map(GateQueue.class::cast);
     }
 
-    /** Returns the queue with exactly this name, or else the oldest queue whose CMQ name differs only in case. */
+    /** Returns the queue with exactly this name, or else the oldest queue whose CMQ name differs only in case. Plain queues come first. */
     public Optional<GateQueue> findIgnoringCase(QueueName name) {
         return findExact(name)
                 .or(() -> queues.namedIgnoringCase(QueueAddress.of(name)).stream()
                         .filter(queue -> nameOf(queue).filter(name::matches).isPresent())
-                        .min(Comparator.comparingLong(GateQueue::getID)));
+                        .min(Comparator.comparing((GateQueue queue) -> !QueueAddress.isPlain(queue))
+                                .thenComparingLong(GateQueue::getID)));
     }
 
     /** Returns a short description of the object that has exactly this name but is not a CMQ queue, if there is one. */
@@ -113,10 +126,15 @@ public final class QueueLookup {
         if (!(binding.getBindable() instanceof Queue queue)) {
             return Optional.of("a divert of address " + binding.getAddress());
         }
+        if (queue instanceof GateQueue gate
+                && !QueueAddress.isPlain(queue)
+                && !gate.rules().tenant().name().equals(name.tenant())) {
+            return Optional.of("a queue outside this tenant");
+        }
         return nameOf(queue).isPresent() ? Optional.empty() : Optional.of(kind(queue));
     }
 
-    /** Returns the durable queues that ListQueue omits by default, excluding the broker's internal queues. */
+    /** Returns the durable queues other than plain ones with a CMQ name, excluding the broker's internal queues. */
     public List<NonCmqQueue> others() {
         return server.getPostOffice()
                 .getAllBindings()
@@ -124,7 +142,8 @@ public final class QueueLookup {
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)
                 .filter(queue -> queue.isDurable() && !queue.isTemporary() && !queue.isInternalQueue())
-                .filter(queue -> nameOf(queue).filter(QueueName::isCmqName).isEmpty()
+                .filter(queue -> (!QueueAddress.isPlain(queue)
+                                || nameOf(queue).filter(QueueName::isCmqName).isEmpty())
                         && InternalQueues.of(queue.getName()).isEmpty())
                 .map(queue -> new NonCmqQueue(
                         queue.getName().toString(), queue.getAddress().toString(), queue.getMessageCount()))
@@ -132,6 +151,12 @@ public final class QueueLookup {
     }
 
     private static String kind(Queue queue) {
+        if (queue.isNonDestructive()) {
+            return "a non-destructive queue, which CMQ does not support";
+        }
+        if (queue.isLastValue()) {
+            return "a last-value queue, which CMQ does not support";
+        }
         if (queue.getRoutingType() == RoutingType.MULTICAST) {
             return "a subscription of topic " + queue.getAddress();
         }
@@ -141,38 +166,67 @@ public final class QueueLookup {
         if (queue.isInternalQueue()) {
             return "an internal queue of the broker";
         }
-        if (!queue.getName().equals(queue.getAddress())) {
-            return "a queue of address " + queue.getAddress();
-        }
-        if (queue.isNonDestructive()) {
-            return "a non-destructive queue, which CMQ does not support";
-        }
-        return queue instanceof GateQueue ? "a non-durable queue" : "a last-value queue, which CMQ does not support";
+        return queue.isDurable() ? "a queue of address " + queue.getAddress() : "a non-durable queue";
     }
 
     /**
-     * Returns the queue whose send rules apply to a message. This is the queue named after the address, unless the
-     * message is for the topic with that name.
+     * Returns the queue whose send rules apply to a message. This is the {@linkplain #queueAt queue at its address},
+     * unless the message is for the topic with that name.
      *
      * @throws ActiveMQException if the message is for a queue that cannot be created because its name is already in
      *     use
      */
     public Optional<GateQueue> targetOf(Message message, SimpleString address) throws ActiveMQException {
-        var bearer = queueNamed(address);
-        if (bearer.isEmpty()) {
+        var bearer = queueNamed(address).orElse(null);
+        if (bearer != null
+                && !isAt(address, bearer)
+                && RoutingTypes.of(message) != RoutingType.MULTICAST
+                && bindings(address).isEmpty()) {
+            throw nameTaken(address, bearer);
+        }
+        return queueAt(address, bearer).filter(queue -> {
+            var type = RoutingTypes.of(message);
+            return type == null || type == queue.getRoutingType();
+        });
+    }
+
+    /**
+     * Returns the queue that a client's destination names, or else the only anycast queue of that address if it has
+     * attributes. Those of one queue among several must not reject the messages for the others.
+     */
+    public Optional<GateQueue> queueAt(SimpleString destination) {
+        return queueAt(destination, queueNamed(destination).orElse(null));
+    }
+
+    private Optional<GateQueue> queueAt(SimpleString destination, @Nullable Queue bearer) {
+        var isQualified = CompositeAddress.isFullyQualified(destination);
+        if (bearer != null && isAt(destination, bearer)) {
+            var isOneSubscriber = !isQualified && !QueueAddress.isPlain(bearer) && isGoverned(bearer);
+            return bearer instanceof GateQueue gate && !isOneSubscriber ? Optional.of(gate) : Optional.empty();
+        }
+        var address = isQualified ? null : server.getAddressInfo(destination);
+        if (address == null || !address.getRoutingTypes().contains(RoutingType.ANYCAST)) {
             return Optional.empty();
         }
-        var queue = bearer.get();
-        var type = RoutingTypes.of(message);
-        if (queue.getAddress().equals(CompositeAddress.extractAddressName(address))) {
-            return bearer.filter(found -> type == null || type == found.getRoutingType())
-                    .filter(GateQueue.class::isInstance)
-                    .map(GateQueue.class::cast);
-        }
-        if (type != RoutingType.MULTICAST && bindings(address).isEmpty()) {
-            throw nameTaken(address, queue);
-        }
-        return Optional.empty();
+        var anycast = QueueAddress.bindingsOf(server, destination).stream()
+                .map(Binding::getBindable)
+                .filter(bound -> bound instanceof Queue queue
+                        && queue.getRoutingType() == RoutingType.ANYCAST
+                        && isAt(destination, queue))
+                .limit(2)
+                .toList();
+        return anycast.size() == 1 && anycast.get(0) instanceof GateQueue only && isGoverned(only)
+                ? Optional.of(only)
+                : Optional.empty();
+    }
+
+    private static boolean isAt(SimpleString destination, Queue queue) {
+        return queue.getAddress().equals(CompositeAddress.extractAddressName(destination));
+    }
+
+    private static boolean isGoverned(Queue queue) {
+        return queue instanceof GateQueue gate
+                && gate.rules().record().filter(QueueRecord::governed).isPresent();
     }
 
     /**

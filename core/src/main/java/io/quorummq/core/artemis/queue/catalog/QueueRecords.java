@@ -33,6 +33,9 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
     /** Cannot occur in a name. */
     private static final String TENANT_SEPARATOR = "::";
 
+    /** Cannot occur in a name either. */
+    private static final String ADDRESS_SEPARATOR = "\n";
+
     private static final String ITEM = "queue-attributes";
 
     /** Stands in for unreadable attributes. It deletes nothing that they might keep, including messages for replay. */
@@ -76,7 +79,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         var name = named.get();
         var id = idOf(queue);
         var read = records.find(
-                        key(name),
+                        key(name, queue),
                         labelOf(name),
                         stored -> QueueRecordJson.read(name, id, stored),
                         () -> disable(queue, name))
@@ -133,8 +136,21 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         return name.isCmqName() ? name.address() : name.tenant() + TENANT_SEPARATOR + name.value();
     }
 
+    /** Includes the address if it differs from the name, so that a namesake at another address has its own record. */
+    private static String key(QueueName name, Queue queue) {
+        return queue.getName().equals(queue.getAddress())
+                ? key(name)
+                : key(name) + ADDRESS_SEPARATOR + queue.getAddress();
+    }
+
+    /** Returns the address of the queue whose record has this key, if it differs from the queue's name. */
+    public static Optional<String> addressOfKey(String key) {
+        return Stream.of(key.split(ADDRESS_SEPARATOR, 2)).skip(1).findFirst();
+    }
+
     /** Returns the name of the queue whose record has this key, unless that name is invalid. */
-    public static Optional<QueueName> nameOfKey(String key) {
+    public static Optional<QueueName> nameOfKey(String stored) {
+        var key = stored.split(ADDRESS_SEPARATOR, 2)[0];
         var parts = key.split(TENANT_SEPARATOR, 2);
         try {
             return parts.length == 1
@@ -152,11 +168,13 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
 
     /** Stores the record and returns when it is durable. */
     public void store(QueueRecord queue) throws Exception {
-        records.store(key(queue.name()), QueueRecordJson.write(queue));
-        lookup.findExact(queue.name()).ifPresent(creationTimes::superseded);
+        var name = queue.name();
+        var existing = lookup.findExact(name);
+        records.store(existing.map(found -> key(name, found)).orElse(key(name)), QueueRecordJson.write(queue));
+        existing.ifPresent(creationTimes::superseded);
     }
 
-    /** Deletes the record without waiting for durability. */
+    /** Deletes the record of a plain queue without waiting for durability. */
     public void delete(QueueName name) throws Exception {
         records.delete(key(name));
     }
@@ -189,7 +207,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
             return;
         }
         try {
-            delete(name.get());
+            records.delete(key(name.get(), queue));
         } catch (Exception e) {
             LOG.warn(
                     "Failed to delete the stored attributes of deleted queue {}; they remain in the journal",

@@ -50,7 +50,7 @@ public record SharedAddressRouter(ActiveMQServer server) implements SendStep {
         for (var binding : QueueAddress.bindingsOf(server, address)) {
             if (binding.getBindable() instanceof Queue queue
                     && isAnycastAt(address, queue)
-                    && isAutomatic(queue) != isAutomatic(chosen.get())
+                    && QueueAddress.isAutomatic(queue) != QueueAddress.isAutomatic(chosen.get())
                     && queue.isEnabled()
                     && !(queue.isPurgeOnNoConsumers() && queue.getConsumerCount() == 0)
                     && (queue.getFilter() == null || queue.getFilter().match(message))) {
@@ -108,13 +108,6 @@ public record SharedAddressRouter(ActiveMQServer server) implements SendStep {
     private static boolean isSubscriptionOf(SimpleString address, Queue queue) {
         return queue.getRoutingType() == RoutingType.MULTICAST
                 && queue.getAddress().equals(address)
-                && !isAutomatic(queue);
-    }
-
-    private static boolean isAutomatic(Queue queue) {
-        var filter = queue.getFilter();
-        return queue.isAutoCreated()
-                && filter != null
-                && filter.getFilterString().startsWith(Message.HDR_ORIGINAL_ADDRESS);
+                && !QueueAddress.isAutomatic(queue);
     }
 }

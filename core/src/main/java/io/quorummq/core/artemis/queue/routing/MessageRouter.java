@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.queue.routing;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
@@ -16,6 +18,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -64,8 +67,47 @@ public final class MessageRouter implements SendStep {
 
     /** Routes a message to its address, unless it is a duplicate. */
     public RoutingOutcome route(Message message, Origin origin, RoutingContext context) throws Exception {
-        var routing = new Routing(origin, message, context, context.getTransaction());
-        var status = run(routing, () -> server.getPostOffice().route(message, context, false));
+        return route(new Routing(origin, message, context, context.getTransaction()));
+    }
+
+    /**
+     * Routes a new message that has the queue's address as if a client had sent it to the queue's {@linkplain
+     * QueueAddress#destinationOf destination}, so the queue's filter and the diverts of the address apply.
+     */
+    public RoutingOutcome routeTo(Queue queue, Message message, Origin origin, RoutingContext context)
+            throws Exception {
+        var isQualified = !QueueAddress.isPlain(queue);
+        if (isQualified) {
+            // No sender could satisfy the filter of an automatic queue.
+            QueueAddress.collectedAddress(queue)
+                    .ifPresent(source -> message.setBrokerProperty(Message.HDR_ORIGINAL_ADDRESS, source));
+            message.setAddress(QueueAddress.qualifiedName(queue)).setRoutingType(queue.getRoutingType());
+            MessageEncoding.update(message);
+            context.setAddress(queue.getAddress());
+            context.setDuplicateDetection(false);
+        }
+        context.setRoutingType(queue.getRoutingType());
+        var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
+        var routing = new Routing(origin, stored, context, context.getTransaction());
+        routing.dropsQueueName = isQualified;
+        if (!isQualified
+                || !server.getConfiguration().getWildcardConfiguration().isWild(queue.getAddress())) {
+            return route(routing);
+        }
+        // Artemis looks up no queues for a wildcard address.
+        routing.only = server.getPostOffice().getBinding(queue.getName());
+        if (routing.only == null
+                || (queue.getFilter() != null && !queue.getFilter().match(stored))) {
+            UnstoredMessages.deleteBody(stored);
+            return new NotStored(
+                    routing.only == null ? MessageEnd.UNROUTABLE : MessageEnd.FILTERED, routing.address, queue);
+        }
+        transfer(routing, false, routing.only);
+        return routing.outcome();
+    }
+
+    private RoutingOutcome route(Routing routing) throws Exception {
+        var status = run(routing, () -> server.getPostOffice().route(routing.message, routing.context, false));
         return status == RoutingStatus.DUPLICATED_ID ? RoutingOutcome.Accepted.DUPLICATE : routing.outcome();
     }
 
@@ -246,6 +288,10 @@ public final class MessageRouter implements SendStep {
             }
             if (!hasNoQueue && routing.origin == Origin.RETRY && routing.only != null && !routing.isRedirected) {
                 routing.only.route(message, context.clear().setReusable(false));
+            }
+            if (!hasNoQueue && routing.dropsQueueName && !routing.isRedirected) {
+                // The filters of automatic dead-letter and expiry queues expect the bare address.
+                message.setAddress(routing.address);
             }
             if (context.getQueueCount() > 0) {
                 leaveOutFullAddresses(routing);

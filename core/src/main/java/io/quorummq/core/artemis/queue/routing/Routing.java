@@ -33,6 +33,9 @@ public final class Routing {
     @Nullable
     Binding only;
 
+    /** Whether the message has its qualified address only until Artemis has chosen the queue. */
+    boolean dropsQueueName;
+
     boolean hasCopies;
     /** Whether an exclusive divert or a dead letter has taken the place of the address's queues. */
     boolean isReplaced;

@@ -139,7 +139,8 @@ public final class QueueTrace {
     }
 
     TraceEvent event(TraceStage stage, TracedMessage message, String client, String detail) {
-        var destination = new TraceDestination(queue.getAddress().toString(), isOfTopic());
+        var destination =
+                new TraceDestination((isOfTopic() ? queue.getAddress() : queue.getName()).toString(), isOfTopic());
         var subscription = isOfTopic() ? engine.topics().subscriptionOf(queue.getName()) : "";
         return new TraceEvent(recorder.now(), stage, destination, subscription, message, client, detail);
     }

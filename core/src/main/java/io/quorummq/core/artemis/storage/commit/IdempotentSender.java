@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.commit;
 
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
@@ -86,6 +88,18 @@ public final class IdempotentSender {
         }
     }
 
+    /** Forgets the ids of the sends to a queue, but not those of other qualified queues at its address. */
+    public void forget(Queue queue) throws Exception {
+        var window = repeated.ids(queue.getAddress());
+        var prefix = Key.prefixOf(queue);
+        for (var entry : window.getMap()) {
+            var id = SimpleString.of(entry.getA());
+            if (QueueAddress.isPlain(queue) ? !id.startsWith(Key.QUALIFIED) : id.startsWith(prefix)) {
+                window.deleteFromCache(entry.getA());
+            }
+        }
+    }
+
     /** The steps that are specific to one send. */
     public interface Send {
         /** Throws if the messages cannot be accepted. It is not called for a retry of a stored send. */
@@ -103,10 +117,21 @@ public final class IdempotentSender {
      */
     public record Key(SimpleString address, long queueId, String id) {
         private static final long NO_QUEUE = -1;
+        private static final SimpleString QUALIFIED = SimpleString.of("quorummq.queue ");
 
-        /** Returns the key of a send to a queue, whose id shares a namespace with {@code _AMQ_DUPL_ID}. */
-        public static Key ofQueue(SimpleString address, long queueId, DeduplicationId id) {
-            return new Key(address, queueId, id.value());
+        /**
+         * Returns the key of a send to a queue. For a plain queue, the id shares a namespace with {@code _AMQ_DUPL_ID}. Each
+         * qualified queue has its own, or a send to one would be dropped as a retry of a send to another.
+         */
+        public static Key ofQueue(Queue queue, DeduplicationId id) {
+            return new Key(
+                    queue.getAddress(),
+                    queue.getID(),
+                    QueueAddress.isPlain(queue) ? id.value() : prefixOf(queue) + id.value());
+        }
+
+        private static SimpleString prefixOf(Queue queue) {
+            return QUALIFIED.concat(queue.getID() + " ");
         }
 
         /**

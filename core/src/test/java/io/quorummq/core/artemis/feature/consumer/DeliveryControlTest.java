@@ -17,6 +17,7 @@ import io.quorummq.core.management.MessageSelection;
 import io.quorummq.core.management.QueueManagement.BrowseRequest;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Connection;
@@ -26,7 +27,10 @@ import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -192,6 +196,27 @@ class DeliveryControlTest {
             assertThatThrownBy(() -> setPaused(engine, true)).hasMessageContaining("need an upgrade");
             assertThatThrownBy(() -> now(engine.broker().update(queue, withTimeout(60))))
                     .hasMessageContaining("need an upgrade");
+            assertThat(status(engine)).isEqualTo(DeliveryStatus.IDLE);
+        }
+    }
+
+    @Test
+    void attributeOfAQualifiedQueueReplacesTheTimeoutFromBeforeTheUpgrade() throws Exception {
+        try (var engine = TestEngine.inMemory(home)) {
+            engine.server()
+                    .createQueue(
+                            QueueConfiguration.of("orders").setAddress("shop").setRoutingType(RoutingType.ANYCAST));
+            var queues = new CmqQueueService(() -> Optional.of(engine.broker()), Limits.DEFAULT);
+            var removal = AttributeChanges.none().without(QueueAttribute.ACK_TIMEOUT);
+            engine.featureLevel(FeatureLevel.QUALIFIED_QUEUES - 1);
+
+            now(queues.setAckTimeout("orders", 60));
+            assertThatThrownBy(() -> now(queues.get(TestEngine.ORDERS).set(removal)))
+                    .hasMessageContaining("until all nodes are upgraded");
+            assertThat(status(engine)).isNotEqualTo(DeliveryStatus.IDLE);
+
+            engine.featureLevel(FeatureLevel.QUALIFIED_QUEUES);
+            now(queues.get(TestEngine.ORDERS).set(removal));
             assertThat(status(engine)).isEqualTo(DeliveryStatus.IDLE);
         }
     }

@@ -212,13 +212,6 @@ class QueueNameResolverTest {
                 session.createProducer(session.createQueue(name + "?last-value=true"))
                         .close();
             }
-        },
-        OTHER_ADDRESS("a queue of address elsewhere") {
-            @Override
-            void make(Session session, String name) throws JMSException {
-                session.createConsumer(session.createQueue("elsewhere::" + name))
-                        .close();
-            }
         };
 
         private final String text;
@@ -268,7 +261,7 @@ class QueueNameResolverTest {
     @EnumSource(names = {"CORE", "AMQP"})
     void sendIsRejectedWhenQueueCannotBeCreated(Protocol protocol) throws Exception {
         try (var session = clients.session(Protocol.CORE)) {
-            ConflictingObject.OTHER_ADDRESS.make(session, "X");
+            session.createConsumer(session.createQueue("elsewhere::X")).close();
         }
 
         assertThatThrownBy(() -> clients.send(protocol, "X", "for nobody"))

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.queue;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.message.QueueName;
+import java.util.List;
+
+/**
+ * A queue that is multicast or not named after its address, with the features that such a queue lacks.
+ *
+ * @param address includes the tenant's prefix
+ */
+public record QualifiedQueue(QueueName name, String address, boolean isMulticast) {
+    /** Returns the address as the queue's tenant names it. */
+    public String relativeAddress() {
+        return name.tenant().nameOf(address);
+    }
+
+    /** Rejects the attributes that would change the other queues of the address, or have no effect. */
+    public void requireSupported(QueueAttributes attributes) {
+        var unsupported = isMulticast
+                ? List.of(QueueAttribute.REWIND, QueueAttribute.TRACE, QueueAttribute.TRANSACTION)
+                : List.of(QueueAttribute.REWIND);
+        for (var attribute : unsupported) {
+            if (attribute.of(attributes) != 0) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        attribute.parameter(), attribute.of(attributes), "only 0, because " + describe());
+            }
+        }
+    }
+
+    /** Rejects any attributes while an older leader would ignore them. */
+    void requireLevel(FeatureLevel level) {
+        if (!level.allows(FeatureLevel.QUALIFIED_QUEUES)) {
+            throw CmqError.QUEUE_NAME_FORMAT.because(
+                    "queueName",
+                    name,
+                    "an anycast queue that is named after its address until all nodes are upgraded;"
+                            + " 'quorummq cluster status' lists the older nodes");
+        }
+    }
+
+    /** Returns the error for a dead-letter policy or a subscription that names this queue. Both deliver to an address. */
+    public CmqException invalidTarget(String parameter) {
+        return CmqError.PARAMETERS_ERROR.because(
+                parameter, name, "an anycast queue that is named after its address, but " + describe());
+    }
+
+    private String describe() {
+        return name + (isMulticast ? " is a multicast queue" : " is a queue") + " of address " + relativeAddress();
+    }
+}

@@ -81,6 +81,10 @@ public final class DefinitionsExporter {
             if (queue.is("durable") && !queue.text("kind").equals("temporary")) {
                 var members = new HashMap<>(queue.members());
                 QueueImportPlanner.defaults(queue.text("queueName")).forEach(members::remove);
+                if (queue.text("kind").equals("subscription")) {
+                    // An import requires the topic even if the subscription is named after it.
+                    members.put("address", queue.text("address"));
+                }
                 if (queue.is("governed")) {
                     members.putAll(attributes(queue.text("queueName")));
                 }

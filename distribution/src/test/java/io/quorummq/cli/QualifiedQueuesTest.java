@@ -58,6 +58,8 @@ final class QualifiedQueuesTest {
             <address name="bank"><anycast><queue name="desk"/><queue name="vault"/></anycast></address>
             <address name="audited"><anycast><queue name="ledger"/></anycast></address>
             <address name="audit"><anycast><queue name="audit"/></anycast></address>
+            <address name="forms"><anycast><queue name="inbox"/></anycast></address>
+            <address name="memos"><multicast><queue name="memos"/></multicast></address>
             </addresses>
             <diverts><divert name="copy"><address>audited</address><forwarding-address>audit</forwarding-address></divert></diverts>
             <security-settings>
@@ -67,7 +69,16 @@ final class QualifiedQueuesTest {
               <security-setting match="bank::vault">
                 <permission type="send" roles="keeper"/><permission type="consume" roles="keeper"/>
               </security-setting>
-              </security-settings>""";
+              <security-setting match="bank.desk"><permission type="consume" roles="legacy"/></security-setting>
+              <security-setting match="memos"><permission type="send" roles="clerk"/></security-setting>
+              <security-setting match="memos::memos"><permission type="send" roles="keeper"/></security-setting>
+              <security-setting match="yard">
+                <permission type="createDurableQueue" roles="clerk"/><permission type="consume" roles="clerk"/>
+              </security-setting>
+            </security-settings>""";
+    private static final String POLICY = """
+            <broker-plugin class-name="io.quorummq.plugins.JsonSchemaPolicy"><property key="forms" value="%s"/></broker-plugin>
+            </broker-plugins>""";
     private static final String SETTINGS = """
             <address-setting match="work">
               <dead-letter-address>DLQ</dead-letter-address>
@@ -85,8 +96,12 @@ final class QualifiedQueuesTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
+        var schema = Files.writeString(directory.resolve("form.json"), "{\"type\": \"object\"}");
         node = new TestNode(
-                directory, xml -> xml.replace("</addresses>", ADDRESSES).replace("</address-settings>", SETTINGS));
+                directory,
+                xml -> xml.replace("</addresses>", ADDRESSES)
+                        .replace("</address-settings>", SETTINGS)
+                        .replace("</broker-plugins>", POLICY.formatted(schema)));
         cmq = node.cmq();
         shell = new CliRunner(node);
         rest = new RestUser(node.port(Port.CMQ), TestNode.CREDENTIAL);
@@ -94,6 +109,7 @@ final class QualifiedQueuesTest {
         for (var user : List.of(
                 "clerk --role=clerk",
                 "keeper --role=keeper",
+                "legacy --role=legacy",
                 "byAddress --send=bank --consume=bank",
                 "byName --send=desk --consume=desk",
                 "tenant --tenant=acme --role=quorummq-admin")) {
@@ -276,6 +292,70 @@ final class QualifiedQueuesTest {
     }
 
     @Test
+    void deprecatedSettingWithADotGrantsNothingOverHttp() throws Exception {
+        try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port(Port.CORE));
+                var sessions = factory.getServerLocator().createSessionFactory();
+                var core = sessions.createSession("AKIDlegacy", "key", false, true, true, false, 0)) {
+            core.createConsumer("desk").close();
+        }
+
+        assertThat(restOf("legacy").status("POST /queues/desk/receive")).isEqualTo(403);
+    }
+
+    @Test
+    void moveNeedsThePermissionOfAMulticastQueueThatIsNamedAfterItsTopic() {
+        assertThatThrownBy(() -> callAs("clerk", "MoveMessages queueName=desk targetQueue=memos all=1"))
+                .hasMessageContainingAll("10461", "targetQueue");
+    }
+
+    @Test
+    void queueGivesNoAccessToANamesakeAtAnotherAddress() throws Exception {
+        call("CreateQueue queueName=salaries trace=1");
+        var id = call("SendMessage queueName=salaries msgBody=x").text("msgId");
+        var query = "QueryMessageTrace queueName=salaries";
+        await().until(() -> call(query).members().toString().contains(id));
+        call("DeleteQueue queueName=salaries");
+        call("DeclareQueue queueName=salaries address=yard");
+
+        assertThat(callAs("clerk", query).members().toString()).doesNotContain("msgId");
+        assertThat(restOf("clerk").status("PUT /queues/salaries")).isEqualTo(403);
+    }
+
+    @Test
+    void nameInAnotherLetterCaseRemainsFree() throws Exception {
+        assertThat(rest.status("POST /queues/Chores/messages x")).isEqualTo(404);
+        assertThat(rest.status("PUT /queues/Chores")).isEqualTo(201);
+    }
+
+    @Test
+    void messagePolicyOfTheAddressApplies() throws Exception {
+        for (var send : List.of("SendMessage", "SendMessage deduplicationId=1", "PutMessage")) {
+            assertThatThrownBy(() -> call(send + " queueName=inbox msgBody=[]"), send)
+                    .hasMessageContaining("JsonSchemaPolicy");
+        }
+        try (var jms = shell.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
+            assertThatThrownBy(() -> jms.createProducer().send(jms.createQueue("forms::inbox"), "[]"))
+                    .hasMessageContaining("JsonSchemaPolicy");
+        }
+        assertThat(rest.status("POST /queues/inbox/messages {}")).isEqualTo(201);
+
+        assertDrains("inbox", "{}");
+    }
+
+    @Test
+    void acknowledgementTimeoutAloneCanBeImportedWithoutADeclaration(@TempDir Path directory) throws Exception {
+        var file = directory.resolve("definitions.json");
+        shell.out("queue set memos ackTimeoutSeconds=60");
+        assertThat(rest.call("GET /queues/memos").body()).contains("\"ackTimeoutSeconds\":60");
+        shell.out("definitions export", file.toString());
+        Files.writeString(file, Files.readString(file).replace("memos", "notes"));
+
+        shell.out("definitions import", file.toString());
+
+        assertThat(shell.out("queue show notes")).containsPattern("ackTimeoutSeconds +60");
+    }
+
+    @Test
     void queueBelongsToTheTenantOfItsAddress() throws Exception {
         call("DeclareQueue tenant=acme queueName=own address=shop");
         var tenant = restOf("tenant");
@@ -358,6 +438,12 @@ final class QualifiedQueuesTest {
 
     private CmqReply call(String request) {
         return new RequestLine(request).sendWith(cmq);
+    }
+
+    private CmqReply callAs(String user, String request) {
+        try (var client = node.cmq(new Credential("AKID" + user, "key"))) {
+            return new RequestLine(request).sendWith(client);
+        }
     }
 
     private void assertDrains(String queue, String... expected) {

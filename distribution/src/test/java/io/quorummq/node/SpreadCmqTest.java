@@ -69,6 +69,12 @@ final class SpreadCmqTest {
                 .replace(Pattern.quote("${quorummq.push.allowed.networks:}"), "127.0.0.1");
         cluster.start("n1");
         cluster.command("tenant", "create", "acme");
+        new BrokerXmlEditor(cluster.home("n1").directory())
+                .replace(
+                        "</addresses>",
+                        "<address name='acme.mz-xml'><anycast><queue name='acme.m-xml'/></anycast></address>$0");
+        cluster.stop("n1");
+        cluster.start("n1");
         cluster.command("credential", "add", USER.secretId(), "--secret-key=key", "--tenant=acme");
         cmq = CmqClient.blocking(node().cmqEndpoints().get(0), USER, InstantSource.system(), new SecureRandom());
 
@@ -177,6 +183,71 @@ final class SpreadCmqTest {
         routed("SendMessage queueName=m-alive msgBody=x");
         assertThat(routed("GetQueueAttributes queueName=a-old-source").text("deadLetterPolicy"))
                 .contains("mz-old-dead");
+    }
+
+    @Test
+    void unavailableShardMattersOnlyForTheQualifiedQueuesThatAreKnown() {
+        for (var queue : List.of("a-used", "a-removed")) {
+            call("DeclareQueue address=mz-shared queueName=" + queue);
+            routed("GetQueueAttributes queueName=" + queue);
+        }
+        routed("DeleteQueue queueName=a-removed");
+        assertRejected("GetQueueAttributes queueName=a-removed", CmqError.QUEUE_NOT_FOUND);
+        routers.unavailable.add(2);
+
+        assertThat(Stream.of("a-never", "a-removed", "A-OLD-COPY", "a-used", "m-xml")
+                        .parallel()
+                        .map(queue -> reply(routers, "GetQueueAttributes queueName=" + queue)
+                                .outcome()))
+                .containsExactly(
+                        CmqError.QUEUE_NOT_FOUND,
+                        CmqError.QUEUE_NOT_FOUND,
+                        CmqError.SUCCESS,
+                        CmqError.INTERNAL_ERROR,
+                        CmqError.INTERNAL_ERROR);
+        routed("CreateQueue queueName=a-never");
+    }
+
+    @Test
+    void subscriptionOnAnotherShardDoesNotHideAQueueInAnotherLetterCase() {
+        create("a-twin");
+        call("DeclareQueue queueName=A-TWIN address=mz-twins kind=subscription");
+
+        assertThat(routed("GetQueueAttributes queueName=A-TWIN").text("queueName"))
+                .isEqualTo("a-twin");
+    }
+
+    @Test
+    void moveReachesOnlyTheSubscriptionThatIsNamedAfterItsTopic() {
+        create("a-feed");
+        call("DeclareQueue queueName=mz-feed address=mz-feed kind=subscription");
+        call("DeclareQueue queueName=mz-feed-too address=mz-feed kind=subscription");
+        call("SendMessage queueName=a-feed msgBody=moved");
+
+        move("queueName=a-feed targetQueue=mz-feed all=1");
+
+        await().atMost(PATIENCE)
+                .until(() -> call("BrowseMessages queueName=mz-feed")
+                        .members()
+                        .toString()
+                        .contains("moved"));
+        assertThat(call("PurgeQueue queueName=mz-feed-too").number("msgCount")).isZero();
+    }
+
+    @Test
+    void qualifiedDeadLetterSourceIsVisibleByItsAddress() {
+        create("a-bin");
+        for (var name : List.of("open", "closed")) {
+            call("DeclareQueue queueName=a-" + name + " address=mz-" + name);
+            call("SetQueueAttributes deadLetterQueueName=a-bin policy=0 maxReceiveCount=1 queueName=a-" + name);
+        }
+        cluster.command(
+                "credential add AKIDreader --secret-key=key --tenant=acme --consume=a-bin --consume=a-closed --consume=mz-open"
+                        .split(" "));
+
+        var sources = routers.call("AKIDreader", "ListDeadLetterSourceQueues", Map.of("deadLetterQueueName", "a-bin"));
+
+        assertThat(sources.members().toString()).contains("a-open").doesNotContain("a-closed");
     }
 
     @Test

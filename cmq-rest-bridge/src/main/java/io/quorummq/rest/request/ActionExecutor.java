@@ -174,7 +174,7 @@ final class ActionExecutor {
                 return performWithAnswers(named, own, params);
             }
             named.pollingTime(params).ifPresent(atMost -> registerWait(relay, atMost));
-            BackgroundTasks.whenDone(shards.relayTo(missing), (relayed, failure) -> {
+            BackgroundTasks.whenDone(shards.relayTo(missing, broker.foreignQueues()), (relayed, failure) -> {
                 if (failure == null) {
                     relay.complete(relayed);
                 } else {

@@ -6,9 +6,11 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Page;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.remote.ForeignQueueNames;
 import io.quorummq.core.remote.OtherShards;
 import io.quorummq.core.remote.QueueInfo;
 import io.quorummq.core.remote.QueueReference;
+import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.remote.TenantPart;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
@@ -87,17 +89,31 @@ final class TenantShards implements OtherShards, ReplyMerger.Shards {
      * Executes the request on the shard that has its queue or move. Completes with that shard's reply, which may be an
      * error reply, or with an empty result if no other shard has it.
      */
-    CompletionStage<Optional<Reply>> relayTo(Route.Holder wanted) {
-        return locate(wanted).thenCompose(found -> {
+    CompletionStage<Optional<Reply>> relayTo(Route.Holder wanted, ForeignQueueNames foreign) {
+        var search = wanted instanceof Route.NamedQueue queue ? locateQualified(queue, foreign) : locate(wanted);
+        return search.thenCompose(found -> {
             if (found.isEmpty()) {
                 return CompletableFuture.completedStage(Optional.empty());
             }
             return send.apply(OptionalInt.of(found.get().shard()), request.relayed())
                     .thenCompose(reply -> reply.members().containsKey(GONE)
-                            ? relayTo(wanted)
+                            ? relayTo(wanted, foreign)
                             : CompletableFuture.completedStage(
                                     Optional.of(new Reply(reply.details(), learnShards(reply)))));
         });
+    }
+
+    /** Ignores the shards that do not respond quickly unless the queue is known to exist, because most names are simply missing. */
+    private CompletionStage<Optional<Location>> locateQualified(Route.NamedQueue queue, ForeignQueueNames foreign) {
+        var name = part.tenant().name().addressOf(queue.name());
+        var search = locate(queue).thenApply(found -> {
+            foreign.update(name, found.isPresent());
+            return found;
+        });
+        // The request must not continue on the JDK's timer thread.
+        return foreign.contains(name)
+                ? search
+                : RemoteQueues.emptyUnlessQuick(search).thenApplyAsync(found -> found, executor);
     }
 
     /** Completes with another shard that has the object, as soon as one says so, or else when all have denied it. */

@@ -8,6 +8,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Page;
+import io.quorummq.core.remote.ForeignQueueNames;
 import io.quorummq.core.remote.TenantPart;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.NameRanges;
@@ -82,7 +83,9 @@ final class TenantShardsTest {
     void queueIsNotReportedMissingWhileAShardIsUnavailable() {
         var shards = shards((shard, request) -> shard == 2 ? NO_LEADER : Reply.done());
 
-        assertThatThrownBy(() -> shards.relayTo(WANTED).toCompletableFuture().join())
+        assertThatThrownBy(() -> shards.relayTo(WANTED, new ForeignQueueNames())
+                        .toCompletableFuture()
+                        .join())
                 .hasMessageContaining("shard 2 of the tenant is unavailable");
     }
 
@@ -96,7 +99,9 @@ final class TenantShardsTest {
             return shard == holder ? Reply.of("msgCount", 3) : TenantShards.gone();
         });
 
-        var reply = shards.relayTo(WANTED).toCompletableFuture().join();
+        var reply = shards.relayTo(WANTED, new ForeignQueueNames())
+                .toCompletableFuture()
+                .join();
 
         assertThat(reply).contains(Reply.of("msgCount", 3));
         assertThat(calls).containsOnlyOnce("PurgeQueue on 1", "PurgeQueue on 2");

@@ -79,6 +79,10 @@ public final class AttributeChanges {
         return new AttributeChanges(values, null, true);
     }
 
+    boolean includesOnly(QueueAttribute attribute) {
+        return includes(attribute) && values.size() == 1 && deadLetterPolicy == null && !endsDeadLettering;
+    }
+
     boolean includes(QueueAttribute attribute) {
         return values.containsKey(attribute);
     }

@@ -15,6 +15,7 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.message.SendPolicies;
+import io.quorummq.core.remote.ForeignQueueNames;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.topic.TopicBroker;
@@ -114,6 +115,16 @@ public interface Broker {
     /** Describes the queue of exactly this name if it is multicast or not named after its address. */
     default Optional<QualifiedQueue> findQualified(QueueName name) {
         return Optional.empty();
+    }
+
+    /** Returns the qualified queues that other shards are known to have. */
+    default ForeignQueueNames foreignQueues() {
+        return new ForeignQueueNames();
+    }
+
+    /** Returns the acknowledgement timeout, which the record of a qualified queue does not include, or else zero. */
+    default Duration ackTimeout(QueueRecord queue) {
+        return Duration.ofSeconds(QueueAttribute.ACK_TIMEOUT.of(queue.attributes()));
     }
 
     /** Returns whether {@link #resolve} has taken this name for a queue whose name differs in case. */

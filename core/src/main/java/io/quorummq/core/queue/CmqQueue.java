@@ -73,25 +73,49 @@ public final class CmqQueue {
     public CompletionStage<CmqQueue> setFrom(Function<QueueAttributes, AttributeChanges> changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
         return queues.change(broker, queue.name(), now -> {
-            var wanted = changes.apply(now.attributes());
-            var updated = update(now, changed(now, wanted));
-            if (!wanted.includes(QueueAttribute.ACK_TIMEOUT) || qualified().isEmpty()) {
-                return updated;
-            }
-            // The attribute replaces a timeout from the time when such a queue could have no attributes.
-            return updated.thenCompose(result -> queues.management()
-                    .setAckTimeout(now.name().value(), Duration.ZERO)
-                    .thenApply(removed -> result));
-        });
+                    var wanted = changes.apply(now.attributes());
+                    return wanted.includes(QueueAttribute.ACK_TIMEOUT)
+                                    && qualified().isPresent()
+                            ? setWithSeparateTimeout(now, wanted)
+                            : update(now, changed(now, wanted));
+                })
+                .thenApply(CmqQueue::withAckTimeout);
+    }
+
+    /** A qualified queue stores its acknowledgement timeout as a subscription does, where older versions also read it. */
+    private CompletionStage<CmqQueue> setWithSeparateTimeout(QueueRecord now, AttributeChanges changes) {
+        var seconds = QueueAttribute.ACK_TIMEOUT.of(changes.applyTo(now.attributes(), limits()));
+        var updated = changes.includesOnly(QueueAttribute.ACK_TIMEOUT)
+                ? CompletableFuture.completedStage(new CmqQueue(broker, now, queues))
+                : update(now, changed(now, changes.without(QueueAttribute.ACK_TIMEOUT)));
+        return updated.thenCompose(result -> queues.management()
+                .setAckTimeout(now.name().value(), Duration.ofSeconds(seconds))
+                .thenApply(stored -> result));
+    }
+
+    /** Returns the view for responses, whose attributes include the acknowledgement timeout of a qualified queue. */
+    CmqQueue withAckTimeout() {
+        return qualified().isEmpty()
+                ? this
+                : viewWith(
+                        QueueAttribute.ACK_TIMEOUT.applyTo(
+                                queue.attributes(), broker.ackTimeout(queue).toSeconds()),
+                        queue.governed());
+    }
+
+    private CmqQueue viewWith(QueueAttributes attributes, boolean governed) {
+        return new CmqQueue(
+                broker,
+                new QueueRecord(queue.name(), queue.id(), attributes, governed, queue.created(), queue.modified()),
+                queues);
     }
 
     /** Previews {@link #set} without changing anything. Fails in the same cases. */
     public CompletionStage<AttributeChangePreview> preview(AttributeChanges changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
-        var after = changed(queue, changes);
-        var changed = new QueueRecord(queue.name(), queue.id(), after, true, queue.created(), queue.modified());
+        var after = changed(withAckTimeout().queue, changes);
         return broker.countTooOld(queue, after, AttributeChangePreview.MESSAGES_MAX)
-                .thenApply(tooOld -> new AttributeChangePreview(new CmqQueue(broker, changed, queues), tooOld));
+                .thenApply(tooOld -> new AttributeChangePreview(viewWith(after, true), tooOld));
     }
 
     private QueueAttributes changed(QueueRecord now, AttributeChanges changes) {

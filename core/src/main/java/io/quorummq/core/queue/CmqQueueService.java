@@ -274,7 +274,10 @@ public final class CmqQueueService {
         var broker = broker();
         var queue = QueueNameResolver.ignoringCase(broker, own(name));
         require(broker, Permission.RECEIVE, queue.name());
-        return trace(TraceDestination.queue(queue.name().address()), queue.created(), query);
+        var destination = broker.findQualified(queue.name())
+                .map(QualifiedQueue::destination)
+                .orElseGet(queue.name()::address);
+        return trace(TraceDestination.queue(destination), queue.created(), query);
     }
 
     /** Searches the message trace of a topic. The caller must have the permission to receive from it. */
@@ -341,9 +344,7 @@ public final class CmqQueueService {
     /** Sets the acknowledgement timeout of a durable queue of any kind by its exact name. Zero removes it. */
     public CompletionStage<Void> setAckTimeout(String name, long seconds) {
         var change = AttributeChanges.none().with(QueueAttribute.ACK_TIMEOUT, seconds);
-        var known = findRegular(name)
-                .filter(queue -> allowsQualifiedQueues()
-                        || broker().findQualified(queue.name()).isEmpty());
+        var known = findRegular(name);
         return known.isPresent()
                 ? new CmqQueue(broker(), known.get(), this).set(change).thenAccept(changed -> {})
                 : management().setAckTimeout(name, Duration.ofSeconds(seconds));
@@ -352,6 +353,11 @@ public final class CmqQueueService {
     /** Returns whether every node can serve the queues that are multicast or not named after their address. */
     public boolean allowsQualifiedQueues() {
         return broker().level().allows(FeatureLevel.QUALIFIED_QUEUES);
+    }
+
+    /** Returns whether this shard has a {@link QualifiedQueue} with exactly this valid name. */
+    public boolean isQualified(String name) {
+        return broker().findQualified(new QueueName(tenant, name)).isPresent();
     }
 
     /** Returns whether sends and receives already use this name for a queue of this shard whose name differs in case. */
@@ -444,7 +450,7 @@ public final class CmqQueueService {
         var broker = broker();
         var queue = QueueNameResolver.ignoringCase(broker, own(name));
         require(broker, Permission.SEE, queue.name());
-        return new CmqQueue(broker, queue, this);
+        return new CmqQueue(broker, queue, this).withAckTimeout();
     }
 
     /** Works like {@link #getToShow}, but returns only the exact name, and also finds a queue on another shard. */

@@ -18,6 +18,11 @@ public record QualifiedQueue(QueueName name, String address, boolean isMulticast
         return name.tenant().nameOf(address);
     }
 
+    /** Returns the name that distinguishes the queue from earlier and later namesakes at other addresses. */
+    String destination() {
+        return address + "::" + name.address();
+    }
+
     /** Rejects the attributes that would change the other queues of the address, or have no effect. */
     public void requireSupported(QueueAttributes attributes) {
         var unsupported = isMulticast

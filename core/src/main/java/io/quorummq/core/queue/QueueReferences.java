@@ -10,6 +10,7 @@ import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionTarget;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +40,7 @@ public final class QueueReferences {
 
     /** Rejects a queue of this shard to which a dead-letter policy or a subscription cannot deliver. */
     static void requireTarget(Broker broker, QueueName name, String parameter) {
-        broker.find(name).flatMap(queue -> broker.findQualified(queue.name())).ifPresent(queue -> {
+        broker.findQualified(name).ifPresent(queue -> {
             throw queue.invalidTarget(parameter);
         });
     }
@@ -69,7 +70,8 @@ public final class QueueReferences {
     /** Returns the dead-letter policies that name these queues, of the queues that the caller may see, ordered by name. */
     public List<QueueReference> visibleDeadLetterSources(Set<QueueName> targets) {
         return deadLetterSources(targets).stream()
-                .filter(source -> queues.maySee(broker, new QueueName(queues.tenant(), source.referrer())))
+                .filter(source -> source.isVisible()
+                        .orElseGet(() -> queues.maySee(broker, new QueueName(queues.tenant(), source.referrer()))))
                 .sorted(BY_REFERRER)
                 .toList();
     }
@@ -136,7 +138,8 @@ public final class QueueReferences {
                                 QueueReference.Kind.DEAD_LETTERS_OF_QUEUE,
                                 target,
                                 queue.name().value(),
-                                queue.id())))
+                                queue.id(),
+                                broker.findQualified(queue.name()).map(found -> queues.maySee(broker, found.name())))))
                 .sorted(BY_REFERRER);
     }
 
@@ -150,7 +153,8 @@ public final class QueueReferences {
                                         : QueueReference.Kind.DEAD_LETTERS_OF_SUBSCRIPTION,
                                 target,
                                 "subscription " + subscription.name() + " to topic " + subscription.topic(),
-                                subscription.id())))
+                                subscription.id(),
+                                Optional.empty())))
                 .sorted(BY_REFERRER);
     }
 

@@ -141,12 +141,15 @@ public final class RemoteQueues {
 
     /** Works like {@link #destinationOf}, but ignores the shards that do not respond quickly. */
     public Optional<String> quickDestinationOf(String queue) {
-        return shards.flatMap(others -> answerOf(quickDestinations.computeIfAbsent(
-                queue,
-                first -> others.destinationOf(queue)
-                        .exceptionally(unavailable -> Optional.empty())
-                        .toCompletableFuture()
-                        .completeOnTimeout(Optional.empty(), ID_WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS))));
+        return shards.flatMap(others -> answerOf(
+                quickDestinations.computeIfAbsent(queue, first -> emptyUnlessQuick(others.destinationOf(queue)))));
+    }
+
+    /** Completes with the result of a search among the shards, or with an empty one if the search fails or is slow. */
+    public static <T> CompletableFuture<Optional<T>> emptyUnlessQuick(CompletionStage<Optional<T>> search) {
+        return search.exceptionally(unavailable -> Optional.empty())
+                .toCompletableFuture()
+                .completeOnTimeout(Optional.empty(), ID_WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 
     /** Works like {@link OtherShards#referencesTo}. */

@@ -14,6 +14,7 @@ import io.quorummq.rest.json.JsonValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,17 +38,19 @@ public final class ListReferences implements Action {
                 .map(name -> new QueueName(queues.tenant(), name))
                 .collect(Collectors.toSet());
         var references = queues.references().localTo(targets).stream()
-                .map(reference -> Map.of(
-                        "kind",
-                        reference.kind().name(),
-                        "queueName",
-                        reference.target().value(),
-                        "referrer",
-                        reference.referrer(),
-                        "referrerId",
-                        reference.referrerId()))
+                .map(ListReferences::membersOf)
                 .toList();
         return CompletableFuture.completedStage(Reply.of(LIST, references));
+    }
+
+    private static Map<String, String> membersOf(QueueReference reference) {
+        var members = new HashMap<String, String>();
+        members.put("kind", reference.kind().name());
+        members.put("queueName", reference.target().value());
+        members.put("referrer", reference.referrer());
+        members.put("referrerId", reference.referrerId());
+        reference.isVisible().ifPresent(visible -> members.put("visible", visible.toString()));
+        return members;
     }
 
     /** Reads the members of a reply. */
@@ -57,7 +60,8 @@ public final class ListReferences implements Action {
                         QueueReference.Kind.valueOf(String.valueOf(reference.get("kind"))),
                         new QueueName(tenant, String.valueOf(reference.get("queueName"))),
                         String.valueOf(reference.get("referrer")),
-                        String.valueOf(reference.get("referrerId"))))
+                        String.valueOf(reference.get("referrerId")),
+                        Optional.ofNullable(reference.get("visible")).map("true"::equals)))
                 .toList();
     }
 

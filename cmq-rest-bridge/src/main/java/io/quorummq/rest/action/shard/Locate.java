@@ -20,6 +20,9 @@ public final class Locate implements Action {
         if (wanted instanceof Route.ConnectionHolder connection) {
             return Map.of("connectionId", connection.id());
         }
+        if (wanted instanceof Route.NamedQueue queue) {
+            return Map.of("qualifiedQueue", queue.name());
+        }
         return wanted instanceof Route.MoveHolder move
                 ? Map.of("moveId", move.id())
                 : Map.of("queueName", wanted.firstStop().orElseThrow());
@@ -31,12 +34,13 @@ public final class Locate implements Action {
         var found = params.text("moveId")
                 .filter(management::hasMove)
                 .or(() -> params.text("connectionId").filter(management::hasConnection))
+                .or(() -> params.text("qualifiedQueue").filter(queues::isQualified))
                 .or(() -> params.text("queueName").flatMap(management::destinationOf));
         return CompletableFuture.completedStage(
                 found.map(text -> Reply.of(FOUND, text)).orElse(Reply.done()));
     }
 
-    /** Returns the destination of the queue or the ID of the other object, if the replying shard has it. */
+    /** Returns the destination of the queue or the name or ID of the other object, if the replying shard has it. */
     public static Optional<String> result(Map<String, Object> members) {
         return Optional.ofNullable(members.get(FOUND)).map(String::valueOf);
     }

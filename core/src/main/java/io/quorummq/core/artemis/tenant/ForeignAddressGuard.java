@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.remote.ForeignQueueNames;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
 
     private final ActiveMQServer server;
     private final TenantResolver owners;
+    private final ForeignQueueNames foreignQueues = new ForeignQueueNames();
     private volatile boolean isLoaded;
 
     public ForeignAddressGuard(ActiveMQServer server, TenantResolver owners) {
@@ -45,10 +47,26 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
     /** Removes the addresses, queues and bridges of other shards from a configuration. */
     @SuppressWarnings("deprecation") // Artemis has no other way to remove a queue that is declared without an address.
     public void removeForeignDeclarations(Configuration configuration) {
+        declaredQueues(configuration)
+                .filter(queue -> !queue.getName().equals(queue.getAddress())
+                        && owners.isRemote(queue.getAddress().toString()))
+                .forEach(queue -> foreignQueues.update(queue.getName().toString(), true));
         // The bridges come first, because they are found through the declarations of their queues.
         configuration.getBridgeConfigurations().removeIf(bridge -> isForeign(bridge, configuration));
         configuration.getAddressConfigurations().removeIf(address -> isForeign(address.getName()));
         configuration.getQueueConfigurations().removeIf(queue -> isForeign(queue.getAddress()));
+    }
+
+    /** Returns the known qualified queues of other shards, which include those whose declarations were skipped. */
+    public ForeignQueueNames foreignQueues() {
+        return foreignQueues;
+    }
+
+    private static Stream<QueueConfiguration> declaredQueues(Configuration configuration) {
+        return Stream.concat(
+                configuration.getQueueConfigs().stream(),
+                configuration.getAddressConfigurations().stream()
+                        .flatMap(address -> address.getQueueConfigs().stream()));
     }
 
     private boolean isForeign(BridgeConfiguration bridge, Configuration configuration) {
@@ -56,11 +74,8 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
         if (name == null) {
             return owners.shard() != 0; // Shard 0 reports the mistake.
         }
-        var declared = Stream.concat(
-                configuration.getQueueConfigs().stream(),
-                configuration.getAddressConfigurations().stream()
-                        .flatMap(address -> address.getQueueConfigs().stream()));
-        return isForeign(declared.filter(queue -> name.equals(queue.getName().toString()))
+        return isForeign(declaredQueues(configuration)
+                .filter(queue -> name.equals(queue.getName().toString()))
                 .map(queue -> queue.getAddress().toString())
                 .findFirst()
                 .or(() -> Optional.ofNullable(server.locateQueue(name))

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores which queues are paused, and the acknowledgement timeouts of the queues that cannot have CMQ attributes, such
- * as subscriptions. Changes must be made one at a time, and block until they are durable.
+ * Stores which queues are paused, and the acknowledgement timeouts of qualified queues and of those that cannot have CMQ
+ * attributes, such as subscriptions. Changes must be made one at a time, and block until they are durable.
  *
  * <p>Artemis' own persistent pause is not used, because it holds the queue's monitor while it waits for the write, and
  * only logs a failure.
@@ -82,7 +82,7 @@ public final class DeliverySettings implements EnginePart, ActiveMQServerQueuePl
         }
     }
 
-    /** Sets the timeout of a queue without CMQ attributes. Zero removes it. */
+    /** Sets the timeout of a qualified queue or one without CMQ attributes. Zero removes it. */
     public void setAckTimeout(Queue queue, String name, Duration timeout) throws Exception {
         store(timeoutSeconds, queue, name, timeout.toSeconds());
     }

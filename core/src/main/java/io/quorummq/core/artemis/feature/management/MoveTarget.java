@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.remote.RemoteQueues;
 import java.util.Optional;
@@ -16,12 +17,7 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
  */
 record MoveTarget(SimpleString destination, Optional<Queue> local) {
     static MoveTarget of(Queue queue) {
-        var isNamedAfterAddress = queue.getName().equals(queue.getAddress());
-        return new MoveTarget(
-                isNamedAfterAddress
-                        ? queue.getAddress()
-                        : CompositeAddress.toFullyQualified(queue.getAddress(), queue.getName()),
-                Optional.of(queue));
+        return new MoveTarget(QueueAddress.destinationOf(queue), Optional.of(queue));
     }
 
     /**

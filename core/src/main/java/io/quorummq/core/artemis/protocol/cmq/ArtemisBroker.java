@@ -6,6 +6,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.ListCache;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
@@ -37,6 +38,7 @@ import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.ArtemisTenants;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
+import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.limit.LimitUsage;
@@ -66,6 +68,7 @@ import io.quorummq.core.queue.RequestGate;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.TimingStatistics;
 import io.quorummq.core.queue.UnreadableStatus;
+import io.quorummq.core.remote.ForeignQueueNames;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.tenant.TrafficClass;
@@ -90,7 +93,6 @@ import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFound
 /** Implements the broker interface of the CMQ API on the queues of an embedded Artemis server. */
 public final class ArtemisBroker implements Broker {
     private final ActiveMQServer server;
-
     private final EngineContext context;
     private final BalanceAuditor auditor;
     private final CallerPermissions permissions;
@@ -280,8 +282,11 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public Optional<String> missingPermission(String account, Permission permission, QueueName name) {
-        var destination =
-                lookup.findQualified(name).map(QueueAddress::qualifiedName).orElseGet(() -> QueueAddress.of(name));
+        // A new queue is plain, and a qualified namesake may be gone by the time it is created.
+        var destination = lookup.findQualified(name)
+                .filter(queue -> permission != Permission.CREATE)
+                .map(QueueAddress::qualifiedName)
+                .orElseGet(() -> QueueAddress.of(name));
         return permissions.missingOnQueue(account, permission, destination);
     }
 
@@ -290,6 +295,16 @@ public final class ArtemisBroker implements Broker {
         return lookup.findQualified(name)
                 .map(queue -> new QualifiedQueue(
                         name, queue.getAddress().toString(), queue.getRoutingType() == RoutingType.MULTICAST));
+    }
+
+    @Override
+    public ForeignQueueNames foreignQueues() {
+        return context.part(ForeignAddressGuard.class).foreignQueues();
+    }
+
+    @Override
+    public Duration ackTimeout(QueueRecord queue) {
+        return context.part(DeliverySettings.class).ackTimeout(gate(queue.name()));
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class QueueAliases implements EnginePart, ActiveMQServerQueuePlugin
         var alias = SimpleString.of(spelling);
         var tenant = TenantName.namedBy(spelling);
         queues.namedIgnoringCase(alias).stream()
-                .filter(queue -> !queue.getName().equals(alias))
+                .filter(queue -> QueueAddress.isPlain(queue) && !queue.getName().equals(alias))
                 .filter(queue -> lookup.nameOf(queue)
                         .filter(name -> name.tenant().equals(tenant))
                         .isPresent())

@@ -108,13 +108,13 @@ public final class QueueLookup {
                 .map(GateQueue.class::cast);
     }
 
-    /** Returns the queue with exactly this name, or else the oldest queue whose CMQ name differs only in case. Plain queues come first. */
+    /** Returns the queue with exactly this name, or else the oldest plain queue whose CMQ name differs only in case. */
     public Optional<GateQueue> findIgnoringCase(QueueName name) {
         return findExact(name)
                 .or(() -> queues.namedIgnoringCase(QueueAddress.of(name)).stream()
                         .filter(queue -> nameOf(queue).filter(name::matches).isPresent())
-                        .min(Comparator.comparing((GateQueue queue) -> !QueueAddress.isPlain(queue))
-                                .thenComparingLong(GateQueue::getID)));
+                        .filter(QueueAddress::isPlain)
+                        .min(Comparator.comparingLong(GateQueue::getID)));
     }
 
     /** Returns a short description of the object that has exactly this name but is not a CMQ queue, if there is one. */

@@ -136,14 +136,12 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         return name.isCmqName() ? name.address() : name.tenant() + TENANT_SEPARATOR + name.value();
     }
 
-    /** Includes the address if it differs from the name, so that a namesake at another address has its own record. */
+    /** Includes the address of a qualified queue, so that it does not inherit the record of an auto-deleted namesake. */
     private static String key(QueueName name, Queue queue) {
-        return queue.getName().equals(queue.getAddress())
-                ? key(name)
-                : key(name) + ADDRESS_SEPARATOR + queue.getAddress();
+        return QueueAddress.isPlain(queue) ? key(name) : key(name) + ADDRESS_SEPARATOR + queue.getAddress();
     }
 
-    /** Returns the address of the queue whose record has this key, if it differs from the queue's name. */
+    /** Returns the address of the queue whose record has this key, if that queue is qualified. */
     public static Optional<String> addressOfKey(String key) {
         return Stream.of(key.split(ADDRESS_SEPARATOR, 2)).skip(1).findFirst();
     }

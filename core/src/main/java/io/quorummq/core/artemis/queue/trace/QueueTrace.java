@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.trace;
 
 import io.quorummq.core.artemis.extension.NextAcknowledgement;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TraceStage;
@@ -139,8 +140,8 @@ public final class QueueTrace {
     }
 
     TraceEvent event(TraceStage stage, TracedMessage message, String client, String detail) {
-        var destination =
-                new TraceDestination((isOfTopic() ? queue.getAddress() : queue.getName()).toString(), isOfTopic());
+        var destination = new TraceDestination(
+                (isOfTopic() ? queue.getAddress() : QueueAddress.destinationOf(queue)).toString(), isOfTopic());
         var subscription = isOfTopic() ? engine.topics().subscriptionOf(queue.getName()) : "";
         return new TraceEvent(recorder.now(), stage, destination, subscription, message, client, detail);
     }

@@ -92,11 +92,18 @@ public final class IdempotentSender {
     public void forget(Queue queue) throws Exception {
         var window = repeated.ids(queue.getAddress());
         var prefix = Key.prefixOf(queue);
-        for (var entry : window.getMap()) {
-            var id = SimpleString.of(entry.getA());
-            if (QueueAddress.isPlain(queue) ? !id.startsWith(Key.QUALIFIED) : id.startsWith(prefix)) {
-                window.deleteFromCache(entry.getA());
-            }
+        var ids = window.getMap().stream()
+                .map(entry -> SimpleString.of(entry.getA()))
+                .toList();
+        var own = ids.stream()
+                .filter(id -> QueueAddress.isPlain(queue) ? !id.startsWith(Key.QUALIFIED) : id.startsWith(prefix))
+                .toList();
+        if (QueueAddress.isPlain(queue) && own.size() == ids.size()) {
+            window.clear(); // This takes one synced write instead of one for each id.
+            return;
+        }
+        for (var id : own) {
+            window.deleteFromCache(id.getData());
         }
     }
 

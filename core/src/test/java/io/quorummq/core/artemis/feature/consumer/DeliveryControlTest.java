@@ -201,7 +201,7 @@ class DeliveryControlTest {
     }
 
     @Test
-    void attributeOfAQualifiedQueueReplacesTheTimeoutFromBeforeTheUpgrade() throws Exception {
+    void timeoutFromBeforeTheUpgradeIsAnAttributeOfAQualifiedQueue() throws Exception {
         try (var engine = TestEngine.inMemory(home)) {
             engine.server()
                     .createQueue(
@@ -211,11 +211,16 @@ class DeliveryControlTest {
             engine.featureLevel(FeatureLevel.QUALIFIED_QUEUES - 1);
 
             now(queues.setAckTimeout("orders", 60));
-            assertThatThrownBy(() -> now(queues.get(TestEngine.ORDERS).set(removal)))
+            var visibility = AttributeChanges.none().with(QueueAttribute.VISIBILITY_TIMEOUT, 5);
+            assertThatThrownBy(() -> now(queues.get(TestEngine.ORDERS).set(visibility)))
                     .hasMessageContaining("until all nodes are upgraded");
             assertThat(status(engine)).isNotEqualTo(DeliveryStatus.IDLE);
 
             engine.featureLevel(FeatureLevel.QUALIFIED_QUEUES);
+            var shown = queues.getToShow(TestEngine.ORDERS);
+            assertThat(List.of(shown, now(shown.preview(visibility)).queue(), now(shown.set(visibility))))
+                    .map(queue -> QueueAttribute.ACK_TIMEOUT.of(queue.queue().attributes()))
+                    .containsOnly(60L);
             now(queues.get(TestEngine.ORDERS).set(removal));
             assertThat(status(engine)).isEqualTo(DeliveryStatus.IDLE);
         }

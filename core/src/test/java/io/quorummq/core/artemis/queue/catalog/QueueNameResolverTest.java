@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +68,22 @@ class QueueNameResolverTest {
 
     private CmqQueue create(String name) {
         return TestEngine.now(queues.create(new QueueName(name), AttributeChanges.none()));
+    }
+
+    @Test
+    void declaredMulticastQueueDoesNotInheritTheRetentionOfAnAutoDeletedNamesake() throws Exception {
+        TestEngine.now(queues.create(TestEngine.ORDERS, AttributeChanges.none().with(QueueAttribute.RETENTION, 60)));
+        var plain = engine.server().locateQueue("orders");
+        plain.setSwept(true);
+        engine.server().destroyQueue(plain.getName(), null, true, false, false);
+
+        engine.server()
+                .createQueue(QueueConfiguration.of("orders")
+                        .setRoutingType(RoutingType.MULTICAST)
+                        .setAutoCreateAddress(true)
+                        .setConfigurationManaged(true));
+
+        assertThat(queues.get(TestEngine.ORDERS).queue().attributes().maxAge()).isEmpty();
     }
 
     @Test

@@ -2,13 +2,16 @@
 package io.quorummq.core.artemis.message.convert;
 
 import java.util.List;
+import java.util.Objects;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the content type of a core message. Artemis keeps it in a different property for each protocol. */
+/** Finds the content type of a message. Artemis keeps it in a different place for each protocol. */
 public final class ContentTypes {
     /** The property that JMS clients use for the content type of an AMQP message. */
     static final SimpleString JMS_PROPERTY = SimpleString.of(AMQPMessageSupport.JMS_AMQP_CONTENT_TYPE);
@@ -18,9 +21,14 @@ public final class ContentTypes {
 
     private ContentTypes() {}
 
-    public static @Nullable String of(Message core) {
+    public static @Nullable String of(Message message) {
+        if (message instanceof AMQPMessage amqp) {
+            amqp.getTimestamp(); // Decodes the fields.
+            var fields = AMQPMessageBrokerAccessor.getCurrentProperties(amqp);
+            return fields == null ? null : Objects.toString(fields.getContentType(), null);
+        }
         for (var property : PROPERTIES) {
-            if (core.getObjectProperty(property) instanceof SimpleString type) {
+            if (message.getObjectProperty(property) instanceof SimpleString type) {
                 return type.toString();
             }
         }

@@ -39,7 +39,7 @@ public final class CoreValueConverter {
     }
 
     @SuppressWarnings("JavaUtilDate") // proton-j decodes timestamps as java.util.Date.
-    static @Nullable Object of(@Nullable Object value) {
+    public static @Nullable Object of(@Nullable Object value) {
         if (value == null
                 || value instanceof String
                 || value instanceof Boolean

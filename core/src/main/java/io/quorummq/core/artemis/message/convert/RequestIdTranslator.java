@@ -45,19 +45,24 @@ public final class RequestIdTranslator implements SendStep {
         }
     });
 
-    /** Sets the substitute id on a converted message. The id is the same for every delivery. */
-    void assignSubstituteId(Object sent, boolean isRequest, ICoreMessage converted) {
-        var id = AMQPMessageIdHelper.INSTANCE.toMessageIdString(sent);
+    /** Returns the id that the Artemis client sees for an AMQP id. It is the same for every delivery. */
+    public static UUID substituteFor(Object sent) {
         var unique = sent instanceof java.util.UUID own
                 ? own
-                : java.util.UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8));
+                : java.util.UUID.nameUUIDFromBytes(
+                        AMQPMessageIdHelper.INSTANCE.toMessageIdString(sent).getBytes(StandardCharsets.UTF_8));
         // Core clients assume that every id has this UUID type.
-        var shown = new UUID(
+        return new UUID(
                 UUID.TYPE_TIME_BASED,
                 UUIDGenerator.getInstance().fromJavaUUID(unique).asBytes());
+    }
+
+    /** Sets the substitute id on a converted message. */
+    void assignSubstituteId(Object sent, boolean isRequest, ICoreMessage converted) {
+        var shown = substituteFor(sent);
         converted.setUserID(shown);
         if (isRequest) {
-            remember(PREFIX + shown, id);
+            remember(PREFIX + shown, AMQPMessageIdHelper.INSTANCE.toMessageIdString(sent));
         }
     }
 
@@ -92,9 +97,7 @@ public final class RequestIdTranslator implements SendStep {
         if (message instanceof ICoreMessage && isRequest(message) && message.containsProperty(CLASSIC_ID)) {
             remember(PREFIX + message.getUserID(), message.getStringProperty(CLASSIC_ID));
         }
-        // The header of a large AMQP message is already stored and cannot be changed.
-        if ((message instanceof ICoreMessage || !message.isLargeMessage())
-                && message.getCorrelationID() instanceof CharSequence shown) {
+        if (message.getCorrelationID() instanceof CharSequence shown) {
             var id = originalId(shown.toString());
             if (id != null) {
                 message.setCorrelationID(id);

@@ -72,13 +72,13 @@ public final class FilterCorrector implements ActiveMQServerConsumerPlugin {
                 ((List<?>) ArtemisFields.LOGIC_TERMS.get(logic))
                         .forEach(operand -> pending.push(term.operand((Expression) operand, false)));
             } else if (next instanceof BinaryExpression binary) {
-                binary.setLeft(JmsHeader.correct(binary.getLeft()));
-                binary.setRight(JmsHeader.correct(binary.getRight()));
+                binary.setLeft(JmsHeader.correct(binary.getLeft(), binary, binary.getExpressionSymbol()));
+                binary.setRight(JmsHeader.correct(binary.getRight(), binary, binary.getExpressionSymbol()));
                 pending.push(term.operand(binary.getLeft(), FALSE.equals(binary.getRight())));
                 pending.push(term.operand(binary.getRight(), FALSE.equals(binary.getLeft())));
                 NoLocalComparison.correct(binary);
             } else if (next instanceof UnaryExpression unary) {
-                unary.setRight(JmsHeader.correct(unary.getRight()));
+                unary.setRight(JmsHeader.correct(unary.getRight(), unary, unary.getExpressionSymbol()));
                 pending.push(term.operand(unary.getRight(), "NOT".equals(unary.getExpressionSymbol())));
                 LinearLike.correct(unary);
             } else if (next instanceof XPathExpression xpath) {

@@ -27,8 +27,6 @@ final class JmsHeader extends PropertyExpression {
             FilterConstants.ACTIVEMQ_PRIORITY,
             "JMSTimestamp",
             FilterConstants.ACTIVEMQ_TIMESTAMP,
-            "JMSMessageID",
-            FilterConstants.ACTIVEMQ_USERID,
             "JMSExpiration",
             FilterConstants.ACTIVEMQ_EXPIRATION,
             "JMSXGroupID",
@@ -41,13 +39,17 @@ final class JmsHeader extends PropertyExpression {
         this.field = field;
     }
 
-    /** Returns the operand itself unless it names a header field. */
-    static Expression correct(Expression operand) {
-        if (operand instanceof PropertyExpression property) {
-            var field = FIELDS.get(property.getName());
-            return field == null ? operand : new JmsHeader(property.getName(), field);
+    /** Returns the operand itself unless it names a header field or a property. */
+    static Expression correct(Expression operand, Expression parent, String operator) {
+        if (!(operand instanceof PropertyExpression property)) {
+            return operand;
         }
-        return operand;
+        var name = property.getName();
+        if (MessageIdOperand.hasName(name)) {
+            return new MessageIdOperand(name, parent, operator);
+        }
+        var field = FIELDS.get(name);
+        return field == null ? new JmsProperty(name) : new JmsHeader(name, field);
     }
 
     @Override

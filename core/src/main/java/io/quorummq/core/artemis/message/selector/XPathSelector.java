@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.message.selector;
 
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.LogLimiter;
-import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.convert.StoredText;
 import io.quorummq.core.memory.ConversionMemory;
 import java.io.EOFException;
@@ -86,9 +85,8 @@ public final class XPathSelector implements XPathExpression.XPathEvaluator {
         if (filtered instanceof Fallback chosen) {
             fallback = chosen.result();
         }
-        return ArtemisFields.FILTERED_MESSAGE.existsIn(filtered)
-                && ArtemisFields.FILTERED_MESSAGE.get(filtered) instanceof Message message
-                && matches(message);
+        var message = JmsProperty.messageOf(filtered);
+        return message != null && matches(message);
     }
 
     /** The size of a body says little about the size of its tree, so each attempt reserves more memory than the last. */

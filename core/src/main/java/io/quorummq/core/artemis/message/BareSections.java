@@ -18,14 +18,16 @@ import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Properties;
+import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.apache.qpid.proton.codec.WritableBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The properties and application properties of an AMQP message, as they are encoded. Artemis writes them in its own way
  * whenever the header or an annotation changes, but AMQP forbids any change to the bare message, which may be signed.
  */
-final class BareSections {
+public final class BareSections {
     private static final Set<Class<?>> ANNOTATING =
             Set.of(Header.class, DeliveryAnnotations.class, MessageAnnotations.class);
 
@@ -36,7 +38,12 @@ final class BareSections {
 
     /** The buffer is not copied. Artemis replaces a message's bytes instead of changing them. */
     BareSections(AMQPStandardMessage message) {
-        encoded = bytesOf(message);
+        this(bytesOf(message));
+    }
+
+    /** Finds the sections in the beginning of an encoded message. */
+    public BareSections(ByteBuffer encoded) {
+        this.encoded = encoded;
         var data = ReadableBuffer.ByteBufferReader.wrap(encoded.duplicate());
         var decoder = TLSEncode.getDecoder();
         decoder.setBuffer(data);
@@ -81,9 +88,7 @@ final class BareSections {
         }
         var now = new BareSections(message);
         var restored = new LinkedHashMap<>(now.sections);
-        sections.forEach((type, former) -> restored.computeIfPresent(
-                type,
-                (same, current) -> current.equals(former) || current.equals(rewritten(former)) ? former : current));
+        restored.replaceAll(this::formerIfSame);
         if (!restored.equals(now.sections)) {
             var parts = new ArrayList<>(restored.values());
             parts.add(0, now.encoded.slice(0, now.start));
@@ -94,18 +99,39 @@ final class BareSections {
         }
     }
 
-    /** Returns a section as Artemis would encode it. */
-    private static ByteBuffer rewritten(ByteBuffer section) {
+    /** Encodes a section, with its former bytes if it has the same values. A missing section has no bytes. */
+    public ByteBuffer encode(@Nullable Section section) {
+        return section == null ? ByteBuffer.allocate(0) : formerIfSame(section.getClass(), written(section));
+    }
+
+    private ByteBuffer formerIfSame(Class<?> type, ByteBuffer current) {
+        var former = sections.get(type);
+        return former != null && (current.equals(former) || current.equals(rewritten(former))) ? former : current;
+    }
+
+    /** Returns an encoded section or other value as Artemis would encode it. */
+    public static ByteBuffer rewritten(ByteBuffer value) {
+        return written(decoded(value));
+    }
+
+    private static Object decoded(ByteBuffer section) {
         var decoder = TLSEncode.getDecoder();
-        var encoder = TLSEncode.getEncoder();
-        var out = Unpooled.buffer(section.remaining());
         decoder.setBuffer(ReadableBuffer.ByteBufferReader.wrap(section.duplicate()));
-        encoder.setByteBuffer(new NettyWritable(out));
         try {
-            encoder.writeObject(decoder.readObject());
-            return out.nioBuffer();
+            return decoder.readObject();
         } finally {
             decoder.setBuffer(null);
+        }
+    }
+
+    private static ByteBuffer written(Object section) {
+        var encoder = TLSEncode.getEncoder();
+        var out = Unpooled.buffer();
+        encoder.setByteBuffer(new NettyWritable(out));
+        try {
+            encoder.writeObject(section);
+            return out.nioBuffer();
+        } finally {
             encoder.setByteBuffer((WritableBuffer) null);
         }
     }

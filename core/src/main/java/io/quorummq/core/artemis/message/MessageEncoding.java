@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message;
 
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 
 /** Applies the broker's changes of a message to its encoded form. */
@@ -25,6 +26,13 @@ public final class MessageEncoding {
 
     /** Encodes a dead letter or a moved message again. As in Artemis, {@code to} becomes its new address. */
     public static void updateAfterMove(Message message) {
-        message.reencode();
+        if (message instanceof AMQPStandardMessage amqp) {
+            amqp.getTimestamp();
+            var fields = AMQPMessageBrokerAccessor.getCurrentProperties(amqp);
+            if (fields != null) {
+                fields.setTo(amqp.getAddress());
+            }
+        }
+        update(message);
     }
 }

@@ -139,8 +139,8 @@ record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPoli
     }
 
     private Message copyOf(MessageReference ref) throws ActiveMQException {
-        var copy = MessageCopier.copyForMove(
-                ref.getMessage(), server.getStorageManager().generateID());
+        var copy =
+                MessageCopier.copy(ref.getMessage(), server.getStorageManager().generateID());
         DeadLetterHistory.clearDeadLetterMarkers(ref.getMessage(), copy);
         return copy;
     }

@@ -39,8 +39,11 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
 
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
-        if (stored instanceof AMQPLargeMessage large && AMQPMessageBrokerAccessor.getRemainingBodyPosition(large) < 0) {
-            return new RescannedAmqpMessage(large);
+        if (stored instanceof AMQPLargeMessage large) {
+            var isAsInFile = !large.isReencoded() && AMQPMessageBrokerAccessor.getRemainingBodyPosition(large) >= 0;
+            var shown = isAsInFile ? large : RescannedAmqpMessage.of(large);
+            // The target of a mirror or federation would not store a non-durable message.
+            return isBroker(consumer) ? shown : DeliveryModes.amqp(stored, shown);
         }
         if (stored instanceof AMQPMessage amqp) {
             // Deliver a copy, because a paged message may be reloaded without the correction before it is written.
@@ -54,10 +57,7 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         var large = LargeCoreBody.of(stored.toCore(), WireFormat.AMQP);
         if (large.isPresent()) {
             var head = convert(stored, large.get().head());
-            // The properties of a core message can ask for no body.
-            return head.getBody() == null
-                    ? head
-                    : PreparedAmqpMessage.of(head, large.get().convert());
+            return PreparedAmqpMessage.of(head, large.get().convert());
         }
         var content = CoreMessageCopier.inflated(stored.toCore());
         if (content.getType() == Message.OBJECT_TYPE) {
@@ -111,7 +111,7 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
     }
 
     private static AMQPMessage convert(Message stored, ICoreMessage content) throws Exception {
-        var sanitized = SurrogateSanitizer.of(content);
+        var sanitized = SurrogateSanitizer.of(StaleAmqpProperties.removeFrom(content, stored.toCore()));
         var converted = content.getType() == Message.STREAM_TYPE
                 ? ofStream(sanitized)
                 : CoreAmqpConverter.fromCore(sanitized, null);
@@ -149,6 +149,13 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
             }
         }
         converted.reencode();
+    }
+
+    private static boolean isBroker(ServerConsumer consumer) {
+        var peer = consumer.getProtocolContext() instanceof ProtonServerSenderContext link
+                ? link.getSender().getSession().getConnection().getRemoteProperties()
+                : null;
+        return peer != null && String.valueOf(peer.get(AmqpSupport.PRODUCT)).endsWith("-artemis");
     }
 
     /** Returns whether the consumer is another broker, and both ends of the link tunnel core messages in AMQP. */

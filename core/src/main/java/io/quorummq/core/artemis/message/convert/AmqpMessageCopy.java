@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.message.convert;
 
 import java.util.HashSet;
+import java.util.Set;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.protocol.amqp.util.NettyReadable;
 import org.apache.qpid.proton.codec.ReadableBuffer;
@@ -12,9 +14,12 @@ final class AmqpMessageCopy extends AMQPStandardMessage {
         super(stored.getMessageFormat(), bytes(stored.getSendBuffer(1, null)), null);
         setMessageID(stored.getMessageID());
         setConnectionID(stored.getConnectionID());
-        // Forward rejections to the stored message, so that it is not offered again to a consumer that rejected the
-        // copy.
-        rejectedConsumers = new HashSet<>() {
+        rejectedConsumers = rejectionsOf(stored);
+    }
+
+    /** Forwards rejections to the stored message, so that it is not offered again to a consumer that rejected its copy. */
+    static Set<Object> rejectionsOf(AMQPMessage stored) {
+        return new HashSet<>() {
             private static final long serialVersionUID = 1L;
 
             @Override

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.quorummq.core.artemis.message.MessageEncoding;
+import java.io.IOException;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -54,13 +55,15 @@ public final class DeliveryModes {
         return shown;
     }
 
-    /**
-     * Restores the original delivery mode for an AMQP consumer. Large messages are excluded: their header is in the
-     * same file as their body, so a later copy, such as one in a dead-letter queue, would not be stored.
-     */
-    static AMQPMessage amqp(Message stored, AMQPMessage converted) {
-        if (isStoredAsSent(stored) || converted instanceof AMQPLargeMessage) {
+    /** Restores the original delivery mode for an AMQP consumer. */
+    static AMQPMessage amqp(Message stored, AMQPMessage converted) throws IOException {
+        if (isStoredAsSent(stored)) {
             return converted;
+        }
+        if (converted instanceof AMQPLargeMessage large) {
+            var view = RescannedAmqpMessage.of(large);
+            view.setDurable(false);
+            return view;
         }
         var shown = converted == stored ? new AmqpMessageCopy((AMQPStandardMessage) converted) : converted;
         shown.setDurable(false);

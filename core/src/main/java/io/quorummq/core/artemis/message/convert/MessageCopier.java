@@ -34,7 +34,7 @@ public final class MessageCopier {
         return copy;
     }
 
-    /** Works like {@link #copy}, but the file of a large AMQP message also loses its expiry, as a dead letter must. */
+    /** Works like {@link #copy}, but a large AMQP message also loses its expiry, as a dead letter must. */
     public static Message copyForMove(Message original, long id) throws ActiveMQException {
         var copy = complete(original, original.copy(id, true));
         return copy instanceof AMQPLargeMessage large ? large.setExpiration(0) : copy;
@@ -44,19 +44,25 @@ public final class MessageCopier {
         if (copy == null) {
             throw new ActiveMQIOErrorException("failed to copy the body of large message " + original.getMessageID());
         }
-        if (original instanceof AMQPLargeMessage from && copy instanceof AMQPLargeMessage to) {
-            if (from.isDurable() && !to.isDurable()) {
-                DurabilityUpgrade.makeDurable(to);
-            }
-            copySections(from, to);
-            to.setDurable(from.isDurable());
-            if (from.getExtraProperties() != null) {
-                to.setExtraProperties(new TypedProperties(from.getExtraProperties()));
-            }
-            to.setAddress(from.getAddressSimpleString());
-            to.setReencoded(from.isReencoded());
+        if (original instanceof AMQPLargeMessage from
+                && copy instanceof AMQPLargeMessage to
+                && !(to instanceof CopyableAmqpMessage)) {
+            copyAdditions(from, to);
         }
         return copy;
+    }
+
+    static void copyAdditions(AMQPLargeMessage from, AMQPLargeMessage to) throws ActiveMQException {
+        if (from.isDurable() && !to.isDurable()) {
+            DurabilityUpgrade.makeDurable(to);
+        }
+        copySections(from, to);
+        to.setDurable(from.isDurable());
+        if (from.getExtraProperties() != null) {
+            to.setExtraProperties(new TypedProperties(from.getExtraProperties()));
+        }
+        to.setAddress(from.getAddressSimpleString());
+        to.setReencoded(from.isReencoded());
     }
 
     static void copySections(AMQPMessage from, AMQPMessage to) {

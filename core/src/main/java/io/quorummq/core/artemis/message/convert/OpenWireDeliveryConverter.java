@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.lang.reflect.InvocationTargetException;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
@@ -8,13 +12,18 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageIdHelper;
 import org.apache.activemq.artemis.reader.MessageUtil;
+import org.apache.qpid.proton.amqp.Binary;
 
 /**
  * Adapts a message for ActiveMQ Classic consumers. For other consumers it returns the result of the wrapped converter
  * unchanged.
  */
 record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids) implements DeliveryConverter {
+    /** In hexadecimal, a longer id would exceed what OpenWire can encode. */
+    private static final int BINARY_ID_BYTES_MAX = 16_000;
+
     private static final String CONSUMER = "Consumer.";
     private static final String REDELIVERY_DELAY = "redeliveryDelay";
     private static final SimpleString INTERNAL = SimpleString.of(InternalProperties.PREFIX);
@@ -33,6 +42,13 @@ record OpenWireDeliveryConverter(DeliveryConverter form, RequestIdTranslator ids
                 shown = mutableCopy(stored, shown);
                 shown.removeProperty(name);
             }
+        }
+        if (shown.getCorrelationID() instanceof byte[] id
+                && id.length <= BINARY_ID_BYTES_MAX
+                && !ByteBufUtil.isText(Unpooled.wrappedBuffer(id), UTF_8)) {
+            // Artemis would omit it. An AMQP consumer gets the bytes back from this notation.
+            shown = mutableCopy(stored, shown)
+                    .setCorrelationID(AMQPMessageIdHelper.INSTANCE.toMessageIdString(new Binary(id)));
         }
         var queue = consumer.getQueue();
         if (stored.isLargeMessage() && !isDestination(shown.getAddress())) {

@@ -26,7 +26,8 @@ public final class RedeliveredReference extends GroupFirstMessageReference {
     static MessageReference showing(MessageReference ref, Message stored, Message converted, int count)
             throws IOException {
         if (count > 1 && converted instanceof AMQPLargeMessage large) {
-            return new RedeliveredReference(ref, count, new RescannedAmqpMessage(large).withDeliveryCount(count));
+            return new RedeliveredReference(
+                    ref, count, RescannedAmqpMessage.of(large).withDeliveryCount(count));
         }
         var counted = count > ref.getDeliveryCount() ? new RedeliveredReference(ref, count, null) : ref;
         return converted == stored ? counted : new ConvertedMessageReference(counted, converted);

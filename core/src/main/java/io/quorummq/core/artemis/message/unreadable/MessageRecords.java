@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.unreadable;
 
 import io.quorummq.core.artemis.message.PriorityLimit;
+import io.quorummq.core.artemis.message.convert.CopyableAmqpMessage;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -55,7 +56,7 @@ public final class MessageRecords {
         AMQPLargeMessagePersister.theInstance = new AMQPLargeMessagePersister() {
             @Override
             public Message decode(ActiveMQBuffer record, Message unused, CoreMessageObjectPools pools) {
-                return decodeOrReplace(getID(), record, () -> super.decode(record, unused, pools));
+                return decodeOrReplace(getID(), record, () -> CopyableAmqpMessage.read(record));
             }
         };
     }

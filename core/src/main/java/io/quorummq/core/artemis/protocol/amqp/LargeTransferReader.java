@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.artemis.message.convert.CopyableAmqpMessage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
@@ -51,8 +52,8 @@ final class LargeTransferReader implements MessageReader {
 
     private AMQPLargeMessage create(Delivery delivery, ReadableBuffer firstBytes) throws Exception {
         var storage = session.getStorageManager();
-        var message = new AMQPLargeMessage(
-                storage.generateID(), delivery.getMessageFormat(), null, session.getCoreMessageObjectPools(), storage);
+        var message = new CopyableAmqpMessage(
+                storage.generateID(), delivery.getMessageFormat(), session.getCoreMessageObjectPools(), storage);
         message.parseHeader(firstBytes);
         storage.onLargeMessageCreate(message.getMessageID(), message);
         return message;
@@ -97,14 +98,18 @@ final class LargeTransferReader implements MessageReader {
     private void deleteIncomplete() {
         var message = incomplete.getAndSet(null);
         if (message != null) {
-            try {
-                message.deleteFile();
-            } catch (Exception e) {
-                LOG.warn(
-                        "Failed to delete the file of incomplete large message {}. Will retry at the next start.",
-                        message.getMessageID(),
-                        e);
-            }
+            deleteFile(message);
+        }
+    }
+
+    static void deleteFile(AMQPLargeMessage message) {
+        try {
+            message.deleteFile();
+        } catch (Exception e) {
+            LOG.warn(
+                    "Failed to delete the file of incomplete large message {}. Will retry at the next start.",
+                    message.getMessageID(),
+                    e);
         }
     }
 

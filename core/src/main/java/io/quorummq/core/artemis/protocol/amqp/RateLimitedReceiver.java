@@ -12,6 +12,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
@@ -70,11 +71,20 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
     @Override
     protected @Nullable RoutingType deduceRoutingType(Message message) {
         lastBytes = message.getWholeMessageSize();
-        var decided = super.deduceRoutingType(message);
-        if (decided != message.getRoutingType()) {
-            RoutingTypes.decide(message, decided);
+        try {
+            var decided = super.deduceRoutingType(message);
+            if (decided != message.getRoutingType()) {
+                RoutingTypes.decide(message, decided);
+            }
+            return decided;
+        } catch (RuntimeException malformed) {
+            // Artemis rejects the message, but settles it without having counted it, and leaves its file behind.
+            incrementSettle();
+            if (message instanceof AMQPLargeMessage large) {
+                sessionSPI.execute(() -> LargeTransferReader.deleteFile(large));
+            }
+            throw malformed;
         }
-        return decided;
     }
 
     @Override

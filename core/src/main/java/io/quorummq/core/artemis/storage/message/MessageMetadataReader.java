@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageIdHelper;
@@ -113,7 +114,12 @@ public final class MessageMetadataReader {
             properties = message.getApplicationProperties();
         }
         if (properties != null && properties.getValue() != null) {
-            addProperties(CoreValueConverter.map(properties.getValue()));
+            var values = CoreValueConverter.map(properties.getValue());
+            // An AMQP client has received an MQTT message and sent it on.
+            if (values.containsKey(MQTTUtil.MQTT_USER_PROPERTY_EXISTS_KEY.toString())) {
+                MqttFields.userProperties(message).forEach(values::putIfAbsent);
+            }
+            addProperties(values);
         }
     }
 

@@ -12,7 +12,13 @@ import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.queue.QueueAttributes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AmqpInterceptor;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.qpid.protonj2.client.Connection;
+import org.apache.qpid.protonj2.client.ConnectionOptions;
 import org.apache.qpid.protonj2.client.Message;
 import org.apache.qpid.protonj2.client.OutputStreamOptions;
 import org.apache.qpid.protonj2.client.ReceiverOptions;
@@ -23,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how the frames of a large AMQP message are stored. */
+/** Tests how the frames of a large AMQP message are stored and delivered. */
 final class LargeAmqpMessageTest {
     private static final byte[] BODY = "0123456789".repeat(100_000).getBytes(UTF_8);
 
@@ -96,6 +102,62 @@ final class LargeAmqpMessageTest {
         connection.close();
 
         await().untilAsserted(() -> assertThat(engine.largeBodies()).isEmpty());
+    }
+
+    @Test
+    void messageWithAMalformedRoutingTypeIsRejectedAndLeavesNoFile() throws Exception {
+        var outcome = client.send("orders", Message.create(BODY).durable(true).annotation("x-opt-routing-type", "x"));
+
+        assertThat(outcome.isAccepted()).isFalse();
+        await().untilAsserted(() -> assertThat(engine.largeBodies()).isEmpty());
+    }
+
+    @Test
+    void messageThatIsUndeliverableHereDoesNotReturnToItsConsumer() throws Exception {
+        client.send("orders", Message.create(BODY));
+        var receiver = connection.openReceiver("orders", new ReceiverOptions().autoAccept(false));
+
+        receiver.receive(30, SECONDS).modified(true, true);
+        client.send("orders", Message.create("next").subject("next"));
+
+        assertThat(receiver.receive(30, SECONDS).message().subject()).isEqualTo("next");
+    }
+
+    @Test
+    void anotherBrokerGetsAStoredMessageAsDurable() throws Exception {
+        client.send("orders", Message.create(BODY));
+        var options = new ConnectionOptions()
+                .user(TestEngine.CREDENTIAL.secretId())
+                .password(TestEngine.CREDENTIAL.secretKey())
+                .properties(connection.properties());
+
+        try (var broker = connection.client().connect("127.0.0.1", engine.port(), options)) {
+            assertThat(broker.openReceiver("orders")
+                            .receive(30, SECONDS)
+                            .message()
+                            .durable())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void outgoingInterceptorSeesTheProducersConnectionOnNonDurableMessages() throws Exception {
+        var ids = new CopyOnWriteArrayList<String>();
+        // Artemis finds the protocol of an interceptor by its generic type, which a lambda lacks.
+        engine.server().getRemotingService().addOutgoingInterceptor(new AmqpInterceptor() {
+            @Override
+            public boolean intercept(AMQPMessage message, RemotingConnection consumer) {
+                return ids.add(message.getConnectionID());
+            }
+        });
+        var receiver = connection.openReceiver("orders");
+
+        for (var body : List.of(new byte[1], BODY)) {
+            client.send("orders", Message.create(body));
+            assertThat(receiver.receive(30, SECONDS).message().durable()).isFalse();
+        }
+
+        assertThat(ids).hasSize(2).doesNotContainNull();
     }
 
     private StreamSenderMessage beginMessage(StreamSender sender) throws Exception {

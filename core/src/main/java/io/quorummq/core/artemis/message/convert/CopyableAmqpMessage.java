@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.message.convert;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.persistence.CoreMessageObjectPools;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.server.ActiveMQServerLogger;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A large AMQP message whose copies are as complete as those of the {@link MessageCopier}. Artemis has no hook for the copy
+ * that it makes when a message expires or its management API moves one.
+ */
+public final class CopyableAmqpMessage extends AMQPLargeMessage {
+    public CopyableAmqpMessage(
+            long id, long format, @Nullable CoreMessageObjectPools pools, @Nullable StorageManager storage) {
+        super(id, format, null, pools, storage);
+    }
+
+    /** Reads a record of Artemis' {@code AMQPLargeMessagePersister}. Early versions of it end after the sections. */
+    public static Message read(ActiveMQBuffer record) {
+        var id = record.readLong();
+        var isDurable = record.readBoolean();
+        var message = new CopyableAmqpMessage(id, record.readLong(), null, null);
+        message.setFileDurable(isDurable);
+        var address = record.readNullableSimpleString();
+        if (record.readInt() != 0) {
+            message.createExtraProperties().decode(record.byteBuf());
+        }
+        if (address != null) {
+            message.setAddress(address);
+        }
+        message.readSavedEncoding(record.byteBuf());
+        if (record.readableBytes() >= Long.BYTES) {
+            message.reloadExpiration(record.readLong());
+        }
+        message.setReencoded(record.readable() && record.readBoolean());
+        return message;
+    }
+
+    /** Like Artemis, returns null if the file cannot be copied. */
+    @Override
+    public @Nullable Message copy(long id, boolean isMove) {
+        var copy = new CopyableAmqpMessage(id, messageFormat, coreMessageObjectPools, getStorageManager());
+        copy.setDurable(isDurable());
+        // Removing the expiry time encodes the properties section again, so a message without one keeps its file as it
+        // is.
+        var losesExpiry = isMove && properties != null && properties.getAbsoluteExpiryTime() != null;
+        var skipped = new AtomicInteger();
+        try {
+            var head = losesExpiry ? newHeaderWithoutExpiry(skipped) : null;
+            getLargeBody().copyInto(copy, head, skipped.get());
+            copy.releaseResources(true, true);
+            MessageCopier.copyAdditions(this, copy);
+            return copy;
+        } catch (Exception e) {
+            ActiveMQServerLogger.LOGGER.lareMessageErrorCopying(this, e);
+            return null;
+        }
+    }
+}

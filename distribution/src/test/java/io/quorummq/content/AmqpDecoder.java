@@ -34,7 +34,7 @@ final class AmqpDecoder {
     static final int FIRST_SECTION = 0x70;
 
     private static final List<String> HEADER = List.of("durable", "priority", "ttl");
-    private static final List<String> PROPERTIES = List.of(
+    static final List<String> PROPERTIES = List.of(
             "message-id",
             "user-id",
             "to",
@@ -56,11 +56,17 @@ final class AmqpDecoder {
         var content = new Content();
         var body = new ArrayList<Described>();
         while (in.hasRemaining()) {
+            var start = in.position();
             var section = (Described) value(in);
             var name = section.descriptor() instanceof Symbol symbol
                     ? symbol.text()
                     : SECTIONS.get(((Scalar) section.descriptor()).bits().intValueExact() - FIRST_SECTION);
             var kind = name.split(":", -1)[1];
+            if (!kind.equals("header") && !kind.endsWith("annotations")) {
+                var bytes = new byte[in.position() - start];
+                in.get(start, bytes);
+                content.put(Content.ENCODED + kind + " " + body.size(), ByteBuffer.wrap(bytes));
+            }
             switch (kind) {
                 case "header" -> putFields(HEADER, (List<?>) section.value(), content);
                 case "properties" -> putFields(PROPERTIES, (List<?>) section.value(), content);

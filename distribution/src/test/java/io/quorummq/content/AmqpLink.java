@@ -33,6 +33,7 @@ final class AmqpLink implements Link {
     private final Connection connection;
     private final Map<String, Sender> senders = new HashMap<>();
     private @Nullable Receiver receiver;
+    private byte[] received = {};
     private Duration confirmationMax = PATIENCE;
 
     AmqpLink(InetSocketAddress endpoint, Credential login) throws ClientException {
@@ -52,6 +53,15 @@ final class AmqpLink implements Link {
 
     @Override
     public void send(String queue, Specimen message) throws Exception {
+        send(queue, message.encoded().array());
+    }
+
+    @Override
+    public void forward(String queue) throws Exception {
+        send(queue, received);
+    }
+
+    private void send(String queue, byte[] encoded) throws Exception {
         if (!senders.containsKey(queue)) {
             senders.put(queue, connection.openSender(queue).openFuture().get());
         }
@@ -59,9 +69,7 @@ final class AmqpLink implements Link {
                 getClass().getClassLoader(),
                 new Class<?>[] {AdvancedMessage.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
-                    case "encode" ->
-                        ProtonBufferAllocator.defaultAllocator()
-                                .copy(message.encoded().array());
+                    case "encode" -> ProtonBufferAllocator.defaultAllocator().copy(encoded);
                     case "messageFormat" -> 0;
                     default -> proxy;
                 });
@@ -91,6 +99,7 @@ final class AmqpLink implements Link {
             bytes = ByteBuffer.wrap(in.readAllBytes());
         }
         delivery.accept();
+        received = bytes.array();
         try {
             return List.of(AmqpDecoder.message(bytes));
         } catch (RuntimeException e) {

@@ -23,6 +23,9 @@ record Content(Map<String, Object> parts) {
     static final String BODY = "body";
     static final String PROPERTY = "property ";
 
+    /** The beginning of the names of the sections of a bare AMQP message and its footer, as bytes. */
+    static final String ENCODED = "encoded-";
+
     /** The property that has the number of a generated message. */
     static final String NUMBER = "n";
 
@@ -85,8 +88,16 @@ record Content(Map<String, Object> parts) {
     @Override
     public String toString() {
         return parts.entrySet().stream()
+                .filter(part -> !part.getKey().startsWith(ENCODED))
                 .map(part -> show(part.getKey()) + "=" + show(part.getValue()))
                 .collect(Collectors.joining(", "));
+    }
+
+    /** Shows a part as it was sent in this message, and as it was delivered. */
+    String difference(String name, Content delivery) {
+        var got = delivery.parts.get(name);
+        return "%s%n      sent %s%n      got  %s (%s)"
+                .formatted(show(name), show(parts.get(name)), show(got), typeOf(got));
     }
 
     static String typeOf(@Nullable Object value) {

@@ -113,7 +113,7 @@ final class ContentExamplesTest {
         return compound("d0", all);
     }
 
-    private static String compound(String type, List<String> values) {
+    static String compound(String type, List<String> values) {
         var content = String.join("", values);
         return "%s%08x%08x%s".formatted(type, content.length() / 2 + Integer.BYTES, values.size(), content);
     }
@@ -199,7 +199,7 @@ final class ContentExamplesTest {
         return xml;
     }
 
-    private static List<Content> receive(Link link, String queue) {
+    static List<Content> receive(Link link, String queue) {
         return await(queue)
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
@@ -211,7 +211,7 @@ final class ContentExamplesTest {
         return connect(node, wire, false);
     }
 
-    private static Link connect(TestNode node, Wire wire, boolean compresses) throws Exception {
+    static Link connect(TestNode node, Wire wire, boolean compresses) throws Exception {
         return wire.connect(
                 port -> new InetSocketAddress("127.0.0.1", node.port(port)), TestNode.CREDENTIAL, compresses);
     }

@@ -35,6 +35,7 @@ final class JmsLink implements Link {
     private final Session session;
     private final MessageProducer producer;
     private @Nullable MessageConsumer consumer;
+    private @Nullable Message received;
 
     JmsLink(Wire wire, String endpoint, Credential login, boolean compresses) throws JMSException {
         var options = wire == Wire.CORE
@@ -52,7 +53,7 @@ final class JmsLink implements Link {
     public void send(String queue, Specimen specimen) throws Exception {
         var content = specimen.content();
         try {
-            var message = withBody(content.body());
+            var message = withBody(session, content.body());
             message.setJMSCorrelationID(content.text("correlation-id"));
             message.setJMSType(content.text("subject"));
             if (content.text("group-id") != null) {
@@ -74,7 +75,12 @@ final class JmsLink implements Link {
         }
     }
 
-    private Message withBody(@Nullable Object body) throws JMSException {
+    @Override
+    public void forward(String queue) throws JMSException {
+        producer.send(session.createQueue(queue), received);
+    }
+
+    static Message withBody(Session session, @Nullable Object body) throws JMSException {
         if (body instanceof String text) {
             return session.createTextMessage(text);
         } else if (body instanceof Serialized serialized) {
@@ -113,6 +119,7 @@ final class JmsLink implements Link {
         if (message == null) {
             return List.of();
         }
+        received = message;
         var content = new Content();
         try {
             content.put(Content.PROPERTY + Content.NUMBER, message.getObjectProperty(Content.NUMBER));
@@ -142,7 +149,7 @@ final class JmsLink implements Link {
         return last;
     }
 
-    private static @Nullable Object bodyOf(Message message) throws JMSException {
+    static @Nullable Object bodyOf(Message message) throws JMSException {
         if (message instanceof TextMessage text) {
             return text.getText();
         } else if (message instanceof ObjectMessage object) {

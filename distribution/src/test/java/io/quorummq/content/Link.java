@@ -5,7 +5,7 @@ import io.quorummq.model.Client.RejectedException;
 import java.time.Duration;
 import java.util.List;
 
-/** A client connection that either sends, or receives from one queue. */
+/** A client connection that sends, and receives from one queue. */
 @SuppressWarnings("try") // Each client library has its own exceptions.
 interface Link extends AutoCloseable {
     Duration PATIENCE = Duration.ofMinutes(3);
@@ -16,4 +16,7 @@ interface Link extends AutoCloseable {
 
     /** Returns and acknowledges the messages that arrive soon. An empty result says nothing about the queue. */
     List<Content> poll(String queue) throws Exception;
+
+    /** Sends the message that was received last, with all that the broker and the client library have added to it. */
+    void forward(String queue) throws Exception;
 }

@@ -36,6 +36,7 @@ final class MqttLink implements Link {
     private final MqttAsyncClient client;
     private final BlockingQueue<MqttMessage> arrivals = new LinkedBlockingQueue<>();
     private boolean isSubscribed;
+    private @Nullable MqttMessage received;
 
     MqttLink(String endpoint, Credential login) throws MqttException {
         client = new MqttClient(endpoint, login).connect();
@@ -51,8 +52,18 @@ final class MqttLink implements Link {
         if (content.text("correlation-id") != null) {
             fields.setCorrelationData(content.text("correlation-id").getBytes(UTF_8));
         }
+        publish(queue, ((ByteBuffer) content.body()).array(), fields);
+    }
+
+    @Override
+    public void forward(String queue) throws Exception {
+        received.getProperties().setSubscriptionIdentifiers(List.of());
+        publish(queue, received.getPayload(), received.getProperties());
+    }
+
+    private void publish(String queue, byte[] payload, MqttProperties fields) throws Exception {
         try {
-            var token = client.publish(queue, new MqttMessage(((ByteBuffer) content.body()).array(), 1, false, fields));
+            var token = client.publish(queue, new MqttMessage(payload, 1, false, fields));
             token.waitForCompletion(PATIENCE.toMillis());
             if (IntStream.of(token.getReasonCodes()).anyMatch(code -> code >= 0x80)) {
                 throw new RejectedException(Arrays.toString(token.getReasonCodes()));
@@ -78,6 +89,7 @@ final class MqttLink implements Link {
             assertThat(client.isConnected()).as("the subscriber is connected").isTrue();
             return List.of();
         }
+        received = message;
         var fields = message.getProperties();
         var content = new Content()
                 .withBody(ByteBuffer.wrap(message.getPayload()))

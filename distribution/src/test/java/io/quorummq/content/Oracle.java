@@ -23,9 +23,7 @@ final class Oracle {
     /** The part in which a receiver reports that it cannot read a delivery. */
     static final String UNREADABLE = "unreadable";
 
-    /** A little less than the sizes of a large message, and of the fields that HTTP and MQTT consumers get. */
-    private static final int LARGE_BYTES = 100_000;
-
+    /** A little less than the size of the fields that HTTP and MQTT consumers get. */
     private static final int FIELD_BYTES = 60_000;
 
     private final Specimen message;
@@ -60,7 +58,13 @@ final class Oracle {
         }
         var isMoved = route.has(Step.DIVERT) || route.has(Step.DEAD_LETTER);
         return switch (name.split(" ", 2)[0]) {
-            case "durable" -> Boolean.TRUE.equals(got) ? message.encoded().limit() > LARGE_BYTES : !message.isDurable();
+            case "durable" -> !Boolean.TRUE.equals(got) && !message.isDurable();
+            // The section is encoded again if a field changes. Each field is also compared by itself.
+            case Content.ENCODED + "properties" ->
+                (route.has(Step.DIVERT) && parts.containsKey("ttl"))
+                        || AmqpDecoder.PROPERTIES.stream()
+                                .anyMatch(field -> !Objects.equals(
+                                        parts.get(field), delivery.parts().get(field)));
             case "priority" ->
                 parts.get(name) instanceof Scalar sent
                         && sent.bits().intValue() > 9

@@ -25,6 +25,9 @@ final class ReleaseFaults {
 
     /** Returns whether the release may change a part when it encodes an AMQP message again. */
     static boolean change(@Nullable ReleaseFixtures release, String part, @Nullable Object sent) {
+        if (release != null && part.startsWith(Content.ENCODED) && part.contains("properties")) {
+            return true;
+        }
         var isEntry = part.startsWith(Content.PROPERTY) || part.startsWith("message-annotations");
         return isUpTo(ReleaseFixtures.V0_4_0, release)
                 && (part.equals("to")

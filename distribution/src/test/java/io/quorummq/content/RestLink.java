@@ -21,6 +21,11 @@ record RestLink(RestClient client) implements Link {
     }
 
     @Override
+    public void forward(String queue) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public List<Content> poll(String queue) throws Exception {
         var path = "/queues/" + queue;
         var messages = client.call("POST", path + "/receive?maxMessages=16&waitSeconds=1&visibilityTimeout=3600")

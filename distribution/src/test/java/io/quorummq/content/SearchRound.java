@@ -282,7 +282,6 @@ final class SearchRound {
         var message = batches.get(route.batch()).get(number);
         for (var name : new Oracle(message, route).differences(delivery)) {
             var sent = message.content().parts().get(name);
-            var got = delivery.parts().get(name);
             if (ReleaseFaults.change(release, name, sent)) {
                 continue;
             }
@@ -290,8 +289,7 @@ final class SearchRound {
                     "%s (%s) differs".formatted(name.split(" ", 2)[0], Content.typeOf(sent)),
                     route,
                     number,
-                    "%s%n      sent %s%n      got  %s (%s)"
-                            .formatted(Content.show(name), Content.show(sent), Content.show(got), Content.typeOf(got)));
+                    message.content().difference(name, delivery));
         }
     }
 

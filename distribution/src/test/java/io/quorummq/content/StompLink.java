@@ -17,7 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Uses STOMP 1.2 without the library of the other tests, which limits the length of headers. */
 final class StompLink implements Link {
@@ -35,12 +37,23 @@ final class StompLink implements Link {
     private final Socket socket;
     private final DataInputStream in;
     private boolean isSubscribed;
+    private @Nullable Frame received;
 
     StompLink(InetSocketAddress endpoint, Credential login) throws IOException {
         socket = new Socket(endpoint.getAddress(), endpoint.getPort());
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        write("CONNECT", Map.of("accept-version", "1.2", "login", login.secretId(), "passcode", login.secretKey()));
+        write(
+                "CONNECT",
+                Map.of(
+                        "accept-version",
+                        "1.2",
+                        "client-id",
+                        UUID.randomUUID(),
+                        "login",
+                        login.secretId(),
+                        "passcode",
+                        login.secretKey()));
         assertThat(read().command()).isEqualTo("CONNECTED");
     }
 
@@ -60,6 +73,33 @@ final class StompLink implements Link {
         } else {
             write("SEND", headers, content.text(Content.BODY).getBytes(UTF_8));
         }
+        awaitReceipt();
+    }
+
+    @Override
+    public void forward(String queue) throws Exception {
+        var headers = new HashMap<String, Object>(received.headers());
+        headers.putAll(Map.of(
+                "destination",
+                queue,
+                "receipt",
+                "r",
+                "content-length",
+                received.body().limit()));
+        write("SEND", headers, received.body().array());
+        awaitReceipt();
+    }
+
+    /** Subscribes to a destination that has no messages yet. */
+    void subscribe(Map<String, Object> options) throws Exception {
+        var headers = new HashMap<>(options);
+        headers.putAll(Map.of("id", "1", "ack", "client-individual", "receipt", "r"));
+        write("SUBSCRIBE", headers);
+        awaitReceipt();
+        isSubscribed = true;
+    }
+
+    private void awaitReceipt() throws IOException, RejectedException {
         var response = read();
         if (!response.command().equals("RECEIPT")) {
             throw new RejectedException(response.headers().get("message"));
@@ -80,6 +120,7 @@ final class StompLink implements Link {
         var frame = read();
         assertThat(frame.command()).as("%s", frame).isEqualTo("MESSAGE");
         write("ACK", Map.of("id", frame.headers().get("ack")));
+        received = frame;
         var content = new Content().withBody(frame.body());
         frame.headers().forEach(content::putProperty);
         HEADERS.forEach((field, header) -> content.put(field, frame.headers().get(header)));

@@ -43,7 +43,6 @@ final class JmsProperty extends PropertyExpression {
         if (value == null) {
             return switch (getName()) {
                 case MessageUtil.JMSXGROUPSEQ -> read(filtered, Message::getGroupSequence);
-                case MessageUtil.JMSXUSERID -> read(filtered, Message::getValidatedUserID);
                 case AMQPMessageSupport.JMS_AMQP_CONTENT_TYPE -> read(filtered, ContentTypes::of);
                 case MessageUtil.CORRELATIONID_HEADER_NAME_STRING -> read(filtered, MqttFields::correlationId);
                 default ->

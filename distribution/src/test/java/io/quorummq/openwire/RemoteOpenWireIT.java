@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @LongGroup.Shards
 final class RemoteOpenWireIT {
     static final List<Class<?>> CLIENT_TESTS = List.of(
+            CompositeConsumerTest.class,
             DuplicateDetectionTest.class,
             MultiProtocolTopicTest.class,
             OlderOpenWireClientTest.class,

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import jakarta.jms.MessageConsumer;
 import jakarta.jms.TextMessage;
+import jakarta.jms.XAConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,10 @@ final class SuspendedXaTest {
     @RegisterExtension
     static final SharedOpenWireNode NODE = new SharedOpenWireNode();
 
-    /** In a script, a letter selects a branch, a number receives that message, and "fails" is a commit that rolls back. */
+    /**
+     * In a script, a letter selects a branch, a number receives that message, "fails" is a commit that rolls back, and "other" is
+     * a branch of another session.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             A start 1 suspend resume 2 end commit                                        | 3 4
@@ -38,6 +41,7 @@ final class SuspendedXaTest {
             A start 1 end rollback B start 1 2 end commit                                | 3 4
             A start 1 suspend resume end rollback B start 2 end fails C start 1 end commit | 2 3 4
             A start 1 suspend resume end commit B start 2 end rollback C start 1 end fails | 2 3 4
+            A start 1 suspend resume end commit B start 2 end other rollback C start 1 2 3 end fails | 2 3 4
             """)
     void queueKeepsExactlyTheMessagesThatNoCommittedBranchReceived(String script, String left) throws Exception {
         var queue = "xa-" + UUID.randomUUID();
@@ -51,8 +55,7 @@ final class SuspendedXaTest {
 
             try (var connection = factory.createXAConnection(login.secretId(), login.secretKey())) {
                 connection.start();
-                var session = connection.createXASession();
-                run(script, queue, session.getXAResource(), session.createConsumer(session.createQueue(queue)));
+                run(script, queue, connection);
             }
 
             await().atMost(Duration.ofMinutes(1))
@@ -63,8 +66,10 @@ final class SuspendedXaTest {
         }
     }
 
-    private static void run(String script, String queue, XAResource resource, MessageConsumer consumer)
-            throws Exception {
+    private static void run(String script, String queue, XAConnection connection) throws Exception {
+        var session = connection.createXASession();
+        var resource = session.getXAResource();
+        var consumer = session.createConsumer(session.createQueue(queue));
         var branch = "";
         for (var step : script.split(" ", -1)) {
             Xid xid = new XidImpl(branch.getBytes(UTF_8), 1, queue.getBytes(UTF_8));
@@ -79,6 +84,13 @@ final class SuspendedXaTest {
                 case "commit" -> {
                     resource.prepare(xid);
                     resource.commit(xid, false);
+                }
+                case "other" -> {
+                    var other = connection.createXASession().getXAResource();
+                    var id = new XidImpl(step.getBytes(UTF_8), 1, queue.getBytes(UTF_8));
+                    other.start(id, XAResource.TMNOFLAGS);
+                    other.end(id, XAResource.TMSUCCESS);
+                    other.commit(id, true);
                 }
                 case "fails" ->
                     assertThatThrownBy(() -> resource.commit(xid, true))

@@ -24,6 +24,7 @@ import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.state.ClientStateLimits;
+import io.quorummq.core.artemis.message.OpenWireAck;
 import io.quorummq.core.artemis.message.convert.OpenWireDispatcher;
 import io.quorummq.core.artemis.message.decode.UnsafeCorePacketGuard;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
@@ -345,6 +346,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireBranches.interceptor(server.branches()).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        OpenWireAck.splitter().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
         OpenWireDispatcher.interceptor(server, server.openWireClients().advisories()::beforeDispatch)
                 .ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWireAck;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +143,7 @@ public final class OpenWireDuplicateBypass {
                 renumber(type, id);
             }
             super.setProtocolData(type, id);
+            OpenWireAck.recordDelivery(shown, consumer, id);
         }
 
         private void renumber(Class<?> type, Object id) {

@@ -2,14 +2,12 @@
 package io.quorummq.core.artemis.security.xa;
 
 import io.netty.util.AttributeKey;
-import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWireAck;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -18,10 +16,8 @@ import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
-import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
-import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /**
  * Corrects the commands of an OpenWire connection that resumes, joins or interleaves XA branches.
@@ -36,11 +32,9 @@ public final class OpenWireBranches {
     /** Branches that another connection completes are remembered until newer ones displace them. */
     private static final int STARTED_MAX = 256;
 
-    // The types of TransactionInfo and MessageAck.
+    // The types of TransactionInfo.
     private static final byte BEGIN = 0;
     private static final byte END = 7;
-    private static final byte STANDARD_ACK = 2;
-    private static final byte IGNORED_ACK = 3;
 
     /** Holds digests, because a client chooses the length of an ID. */
     private final Set<UUID> started = new LinkedHashSet<>();
@@ -62,11 +56,11 @@ public final class OpenWireBranches {
                 }
                 if (kind.equals("TransactionInfo")) {
                     state.get().onTransaction(command, xid);
-                } else if (call(command, "getAckType").equals(STANDARD_ACK)) {
+                } else {
+                    var ack = new OpenWireAck(command, connection);
                     var branch = tracker.find(new XidImpl(xid));
-                    var consumer = consumerOf(command, connection);
-                    if (branch.isPresent() && consumer.isPresent()) {
-                        state.get().onAck(command, consumer.get(), branch.get().transaction());
+                    if (ack.isStandard() && branch.isPresent()) {
+                        state.get().onAck(ack, branch.get().transaction());
                     }
                 }
             }
@@ -82,7 +76,7 @@ public final class OpenWireBranches {
             if (!started.add(id)) {
                 // This resumes the branch. Artemis would log a duplicate, or replace a branch that has timed out with
                 // an empty one, whose commit succeeds. A repeated END has no effect.
-                set(command, "setType", byte.class, END);
+                command.getClass().getMethod("setType", byte.class).invoke(command, END);
             } else if (started.size() > STARTED_MAX) {
                 started.remove(started.iterator().next());
             }
@@ -92,67 +86,40 @@ public final class OpenWireBranches {
     }
 
     /** Narrows the range to the messages that it adds, or fails the branch if the client and the broker disagree on them. */
-    private void onAck(Object ack, ServerConsumer consumer, Transaction branch) throws ReflectiveOperationException {
-        var last = call(ack, "getLastMessageId");
-        var first = Objects.requireNonNullElse(call(ack, "getFirstMessageId"), last);
-        var count = (int) call(ack, "getMessageCount");
+    private void onAck(OpenWireAck ack, Transaction branch) throws ReflectiveOperationException {
+        var consumers = ack.consumers();
+        if (consumers.isEmpty()) {
+            return;
+        }
+        var first = ack.first();
+        var last = ack.last();
+        var count = ack.count();
         lastRanges.keySet().removeIf(ServerConsumer::isClosed);
-        var previous = lastRanges.put(consumer, new Range(first, count, branch, false));
+        var previous = lastRanges.put(consumers.get(0), new Range(first, count, branch, false));
         var repeated =
                 previous != null && previous.isOutcomeMissed && previous.first.equals(first) ? previous.count : 0;
-        var held = UnacknowledgedMessages.of(consumer).stream()
-                .<Object>map(message -> message.getProtocolData(last.getClass()))
-                .toList();
+        var held = OpenWireAck.heldIds(consumers);
         var start = held.indexOf(first);
         var end = held.indexOf(last) + 1;
         var added = count - repeated;
         if (repeated > 0 && added > 0) {
-            if (start < 0 && end >= added) {
-                set(ack, "setFirstMessageId", last.getClass(), held.get(end - added));
-                set(ack, "setMessageCount", int.class, added);
+            // After a rollback, the application may have received the repeated messages again.
+            var isRetry = previous != null && previous.branch.getState() == Transaction.State.ROLLEDBACK;
+            if (!isRetry && start < 0 && end >= added) {
+                ack.narrowTo(held.subList(end - added, end));
                 return;
             }
         } else if (start >= 0 && start < end && end - start <= count) {
             return;
         }
         // After the rollback, the client redelivers the whole range itself.
-        set(ack, "setAckType", byte.class, IGNORED_ACK);
+        ack.ignore();
         branch.markAsRollbackOnly(new ActiveMQIllegalStateException("The acknowledgement of messages " + first + " to "
                 + last + " includes messages of another transaction. If this error repeats, recreate the consumer."));
     }
 
-    /** Returns nothing for a consumer of several queues, or one whose acknowledgements remove no messages. */
-    private static Optional<ServerConsumer> consumerOf(Object ack, RemotingConnection connection)
-            throws ReflectiveOperationException {
-        var id = call(ack, "getConsumerId");
-        var sessionId = call(id, "getParentId");
-        var session = connection
-                .getClass()
-                .getMethod("getSession", sessionId.getClass())
-                .invoke(connection, sessionId);
-        var found = new ArrayList<ServerConsumer>();
-        if (session != null) {
-            for (var consumer : ((ServerSession) call(session, "getCoreSession")).getServerConsumers()) {
-                if (id.equals(call(consumer.getProtocolData(), "getId"))) {
-                    found.add(consumer);
-                }
-            }
-        }
-        return found.stream()
-                .filter(consumer -> found.size() == 1
-                        && !consumer.isBrowseOnly()
-                        && !consumer.getQueue().isNonDestructive()
-                        && !consumer.getQueueAddress().toString().contains(OpenWire.ADVISORY_PREFIX))
-                .findFirst();
-    }
-
     private static Object call(Object target, String getter) throws ReflectiveOperationException {
         return target.getClass().getMethod(getter).invoke(target);
-    }
-
-    private static void set(Object target, String setter, Class<?> type, Object value)
-            throws ReflectiveOperationException {
-        target.getClass().getMethod(setter, type).invoke(target, value);
     }
 
     /** @param isOutcomeMissed whether the consumer may not learn the outcome; a BEGIN does not name its session */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.paging;
 
+import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -33,6 +34,11 @@ final class EvictableMessage implements PagedMessage {
     private final long persistentSize;
     private final long expiration;
     private final int heapBytes;
+    private final byte storedPriority;
+
+    /** The priority at the last eviction. Artemis' management changes it only in memory. */
+    private byte priority;
+
     private volatile long transactionId;
     private volatile @Nullable PagedMessage content;
 
@@ -66,6 +72,8 @@ final class EvictableMessage implements PagedMessage {
         queueIds = content.getQueueIDs();
         persistentSize = content.getPersistentSize();
         expiration = content.getMessage().getExpiration();
+        storedPriority = content.getMessage().getPriority();
+        priority = storedPriority;
         heapBytes = content.getMessage().getMemoryEstimate() + OVERHEAD_BYTES;
     }
 
@@ -100,6 +108,7 @@ final class EvictableMessage implements PagedMessage {
     void unload() {
         var loaded = content;
         if (loaded != null && !loaded.getMessage().isLargeMessage()) {
+            priority = loaded.getMessage().getPriority();
             content = null;
         }
     }
@@ -116,6 +125,13 @@ final class EvictableMessage implements PagedMessage {
      */
     void reloaded(PagedMessage decoded) {
         transactionId = decoded.getTransactionID();
+        if (priority != storedPriority) {
+            var message = decoded.getMessage();
+            // The probe decodes an AMQP message, which would otherwise reset its priority later.
+            if (MessageProbe.faultOf(message).isEmpty()) {
+                message.setPriority(priority);
+            }
+        }
         content = decoded;
     }
 

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.delay.DelayEngine.DelayedMessageFilter;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.thread.FutureFailure;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -34,6 +36,9 @@ abstract class ScheduledMessagesQueue extends QueueImpl {
 
     private final ActiveMQServer server;
     private volatile boolean wasSparedAtStart;
+
+    /** Created on first use, because few queues need it. */
+    private @Nullable LogLimiter skipWarnings;
 
     ScheduledMessagesQueue(
             QueueConfiguration configuration,
@@ -170,17 +175,17 @@ abstract class ScheduledMessagesQueue extends QueueImpl {
 
     @Override
     public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
-        return reportDelayed(id, moves().runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id)));
+        return rejectIfDelayed(id, moves().runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id)));
     }
 
     @Override
     public int sendMessagesToDeadLetterAddress(@Nullable Filter filter) throws Exception {
-        return reportDelayed(filter, moves().run(Origin.OTHER, filter, super::sendMessagesToDeadLetterAddress));
+        return warnOfDelayed(moves().run(Origin.OTHER, filter, super::sendMessagesToDeadLetterAddress));
     }
 
     @Override
     public boolean moveReference(long id, SimpleString target, Binding binding, boolean unique) throws Exception {
-        return reportDelayed(
+        return rejectIfDelayed(
                 id, moves().runForOne(Origin.MOVE, () -> super.moveReference(id, target, binding, unique)));
     }
 
@@ -190,56 +195,59 @@ abstract class ScheduledMessagesQueue extends QueueImpl {
             throws Exception {
         var moved =
                 moves().move(unique, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
-        return reportDelayed(filter, moved);
+        return warnOfDelayed(moved);
     }
 
     @Override
     public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
-        return reportDelayed(filter, moves().run(Origin.RETRY, filter, some -> super.retryMessages(some, count)));
+        return warnOfDelayed(moves().run(Origin.RETRY, filter, some -> super.retryMessages(some, count)));
     }
 
     @Override
     public boolean copyReference(long id, SimpleString target, Binding binding) throws Exception {
-        return reportDelayed(id, super.copyReference(id, target, binding));
+        return rejectIfDelayed(id, super.copyReference(id, target, binding));
     }
 
     @Override
     public boolean changeReferencePriority(long id, byte priority) throws Exception {
-        return reportDelayed(id, super.changeReferencePriority(id, priority));
+        return rejectIfDelayed(id, super.changeReferencePriority(id, priority));
     }
 
     @Override
     public int changeReferencesPriority(@Nullable Filter filter, byte priority) throws Exception {
-        return reportDelayed(filter, super.changeReferencesPriority(MessageProbe.readable(filter), priority));
+        return warnOfDelayed(super.changeReferencesPriority(MessageProbe.readable(filter), priority));
     }
 
-    private boolean reportDelayed(long id, boolean wasFound) throws ActiveMQException {
-        if (!wasFound) {
-            requireNoDelayed(DelayedMessageFilter.ofId(id));
+    private boolean rejectIfDelayed(long id, boolean wasFound) throws ActiveMQException {
+        if (!wasFound && hidden().hasDelayed(DelayedMessageFilter.ofId(id))) {
+            throw new ActiveMQIllegalStateException("message " + id + " of queue " + getName()
+                    + " is delayed, and this operation supports only visible messages; pause the queue and call"
+                    + " deliverScheduledMessages first");
         }
         return wasFound;
     }
 
-    /** Returns the count of an operation that skips delayed messages, or fails if it has selected only such messages. */
-    private int reportDelayed(@Nullable Filter filter, int count) throws ActiveMQException {
-        if (count == 0) {
-            requireNoDelayed(matching(filter));
-        } else if (filter == null && getScheduledCount() > 0) {
+    /**
+     * Returns the count of an operation by filter, which must not fail because scripts repeat it until it returns 0. The
+     * filter is not applied to the delayed messages, as that would read the buckets at every call.
+     */
+    private int warnOfDelayed(int count) {
+        var delayed = getScheduledCount();
+        if (delayed > 0 && skipWarnings().allows()) {
             LOG.warn(
-                    "Queue {}: a management operation skipped {} delayed messages. To include them, call"
-                            + " deliverScheduledMessages first.",
+                    "Queue {}: a management operation skipped {} delayed messages. To include them, pause the queue"
+                            + " and call deliverScheduledMessages first.",
                     getName(),
-                    getScheduledCount());
+                    delayed);
         }
         return count;
     }
 
-    private void requireNoDelayed(DelayedMessageFilter wanted) throws ActiveMQException {
-        if (hidden().hasDelayed(wanted)) {
-            throw new ActiveMQIllegalStateException("the selected messages of queue " + getName()
-                    + " are delayed, and this operation supports only visible ones; pause the queue and call"
-                    + " deliverScheduledMessages first");
+    private synchronized LogLimiter skipWarnings() {
+        if (skipWarnings == null) {
+            skipWarnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
         }
+        return skipWarnings;
     }
 
     private static DelayedMessageFilter matching(@Nullable Filter filter) {

@@ -15,6 +15,7 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -22,6 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -168,23 +173,15 @@ final class ManagementOperationsTest {
     }
 
     @Test
-    void operationThatSelectsOnlyDelayedMessagesFails() throws Exception {
+    void operationOnOneDelayedMessageFails() throws Exception {
         fill(false);
 
         for (var id : delayedIds()) {
             assertRejected("moveMessage", id, target);
             assertRejected("copyMessage", id, target);
-            assertRejected("retryMessage", id);
             assertRejected("sendMessageToDeadLetterAddress", id);
             assertRejected("changeMessagePriority", id, 9);
         }
-        for (var filter : List.of("state = 'near'", "state = 'distant'")) {
-            assertRejected("moveMessages", filter, target);
-            assertRejected("retryMessages", filter);
-            assertRejected("sendMessagesToDeadLetterAddress", filter);
-            assertRejected("changeMessagesPriority", filter, 9);
-        }
-        assertThat(queue.number("moveMessages", "state = 'leased'", target)).isZero();
         assertThat(queue.call("moveMessage", 1L, target)).isEqualTo(false);
         assertThat(delayedIds()).hasSize(2);
 
@@ -192,6 +189,31 @@ final class ManagementOperationsTest {
         queue.call("deliverScheduledMessages", "");
         await().until(() -> engine.gate(name).getPendingMessageCount() == 4);
         assertThat(queue.number("moveMessages", "", target)).isEqualTo(4);
+    }
+
+    @Test
+    void operationsByFilterSkipDelayedMessagesWithOneWarning() throws Exception {
+        fill(false);
+        var log = new StringWriter();
+        var appender = WriterAppender.newBuilder().setName(name).setTarget(log).build();
+        var logger = (Logger) LogManager.getLogger(ScheduledMessagesQueue.class);
+        appender.start();
+        logger.addAppender(appender);
+        logger.setLevel(Level.WARN);
+        try {
+            assertThat(queue.number("moveMessages", "state <> 'other'", target)).isEqualTo(2);
+            assertThat(log.toString()).contains(name, "2 delayed messages", "deliverScheduledMessages");
+
+            assertThat(queue.number("moveMessages", "", target)).isZero();
+            assertThat(queue.number("retryMessages")).isZero();
+            assertThat(queue.call("retryMessage", delayedIds().get(0))).isEqualTo(false);
+            assertThat(queue.number("sendMessagesToDeadLetterAddress", "")).isZero();
+            assertThat(queue.number("changeMessagesPriority", "", 9)).isZero();
+        } finally {
+            logger.removeAppender(appender);
+        }
+        assertThat(log.toString()).containsOnlyOnce("Queue " + name + ":");
+        assertThat(delayedIds()).hasSize(2);
     }
 
     private void assertRejected(String operation, Object... arguments) {

@@ -76,7 +76,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
         var pages = getPageSubscription(config, pagingManager, filter);
         var bucket = BucketRegistry.bucketOf(config.getName());
         if (bucket.isPresent()) {
-            return bucketQueue(config, bucket.get(), pages);
+            return bucketQueue(config.setRingSize(-1L), bucket.get(), pages);
         }
         for (var part : context.parts()) {
             pages = pages == null ? null : part.pagesOf(config, pages);

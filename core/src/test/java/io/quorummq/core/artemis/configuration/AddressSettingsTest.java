@@ -57,6 +57,8 @@ final class AddressSettingsTest {
             slow-consumer-check-period=1 slow-consumer-policy=KILL
             grouped.# default-group-buckets=1 default-group-first-key=isFirst default-group-rebalance=true
             gathered default-consumers-before-dispatch=2
+            single default-max-consumers=1
+            purged default-purge-on-no-consumers=true
             closed auto-create-addresses=false auto-create-queues=false
             jms.queue.closed auto-create-queues=false
             """;
@@ -121,7 +123,7 @@ final class AddressSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"default-non-destructive=true", "default-last-value-key=key"})
+    @ValueSource(strings = {"default-non-destructive=true", "default-last-value-key=key", "default-ring-size=1"})
     void queueDefaultsDoNotApplyToDelayBuckets(String setting, @TempDir Path home) throws Exception {
         try (var own = TestEngine.with(home, elements(setting))) {
             own.server()
@@ -129,9 +131,14 @@ final class AddressSettingsTest {
                             .setNonDestructive(false)
                             .setLastValueKey(""));
             own.sendTo("plain", "once", DISTANT);
+            // Earlier releases stored the defaults with the bucket.
+            own.server()
+                    .updateQueue(QueueConfiguration.of(own.buckets().get(0).getName())
+                            .setNonDestructive(true));
             own.restart();
             await().until(() -> own.gate("plain").getScheduledCount() == 1);
             assertThat(own.buckets()).singleElement().matches(bucket -> bucket.getMessageCount() == 1);
+            assertThat(own.buckets().get(0).getRingSize()).isEqualTo(-1);
 
             own.gate("plain").deliverScheduledMessages();
 
@@ -277,6 +284,42 @@ final class AddressSettingsTest {
         session.createConsumer(session.createQueue("gathered"), "color = 'none'");
 
         assertThat(clients.receive(CMQ, "gathered")).isEqualTo("text");
+    }
+
+    @Test
+    void consumerAboveTheMaximumIsRejected() throws Exception {
+        var session = clients.session(CORE);
+        var queue = session.createQueue("single");
+        session.createConsumer(queue);
+
+        assertThatThrownBy(() -> session.createConsumer(queue)).hasMessageContaining("Maximum Consumer Limit");
+    }
+
+    @Test
+    void lastConsumerPurgesVisibleAndDelayedMessages() throws Exception {
+        try (var session = clients.session(CORE)) {
+            session.createConsumer(session.createQueue("purged"), "color = 'none'");
+            for (var delay : List.of(Duration.ZERO, Duration.ofSeconds(110), DISTANT)) {
+                engine.sendTo("purged", "text", delay);
+            }
+            await().until(() -> engine.gate("purged").getMessageCount() == 3);
+        }
+
+        await().until(() -> engine.gate("purged").getMessageCount() == 0);
+    }
+
+    @Test
+    void undeclaredDivertIsDeletedByPolicy(@TempDir Path home) throws Exception {
+        try (var own = TestEngine.with(home, elements("config-delete-diverts=FORCE"))) {
+            var divert = "<diverts><divert name='old'>" + elements("address=from forwarding-address=DLQ");
+            own.apply(xml -> xml.replace("<addresses>", divert + "</divert></diverts><addresses>"));
+            assertThat(own.server().getActiveMQServerControl().getDivertNames()).containsExactly("old");
+
+            own.apply(xml -> xml);
+            own.restart();
+
+            assertThat(own.server().getActiveMQServerControl().getDivertNames()).isEmpty();
+        }
     }
 
     @Test

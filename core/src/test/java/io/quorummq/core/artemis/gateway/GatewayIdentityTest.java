@@ -214,6 +214,16 @@ final class GatewayIdentityTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void optionalCertificateIsRequested(boolean isRelayed) throws Exception {
+        try (var client = new GatewayClient(cluster.node(isRelayed), "optional")) {
+            client.startTls(alice).login();
+
+            requireAlice();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void tlsClientWithoutCertificateDoesNotGetThatOfTheNode(boolean isRelayed) throws Exception {
         try (var client = new GatewayClient(cluster.node(isRelayed), "optional")) {
             client.startTls(clients.context(clients.trustStore())).login();

@@ -12,10 +12,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.FreePort;
 import io.quorummq.core.artemis.engine.GatewayClient;
 import io.quorummq.core.artemis.engine.GatewayCluster;
 import io.quorummq.core.artemis.engine.TestAuthority;
+import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.memory.MemoryBudget;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -31,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +68,9 @@ final class GatewayRoutingTest {
 
             direct.requireConnected();
             relayed.requireConnected();
+            assertThat(channelsOf(cluster))
+                    .hasSize(2)
+                    .allMatch(one -> one instanceof EpollSocketChannel == (usesEpoll && Epoll.isAvailable()));
             assertThat(cluster.leader().connections()).isEqualTo(new ConnectionCounts(1, 1, 0, 0));
             assertThat(cluster.follower().connections()).isEqualTo(new ConnectionCounts(0, 0, 1, 0));
         }
@@ -287,6 +295,64 @@ final class GatewayRoutingTest {
                     .as("handlers that remain on the hot path")
                     .noneMatch(handler -> handler.getClass().getPackage().equals(Gateway.class.getPackage()));
             silent.requireClosed();
+        }
+    }
+
+    @Test
+    void stompWindowHoldsTheNextMessageUntilAnAcknowledgement() throws Exception {
+        try (var cluster = new GatewayCluster(
+                        home,
+                        acceptor("size", "stompConsumerWindowSize=1"),
+                        acceptor("credits", "stompConsumerCredits=1"))
+                .serve()) {
+            for (var name : List.of("size", "credits")) {
+                try (var client = new GatewayClient(cluster.follower(), name).login()) {
+                    var send = "SEND\ndestination:" + name + "\nreceipt:1\n\n";
+                    client.write(send + "first\0").read();
+                    client.write(send + "second\0").read();
+                    var first = client.write("SUBSCRIBE\nid:1\nack:client\ndestination:" + name + "\n\n\0")
+                            .read();
+                    var queue = cluster.engine().gate(name);
+                    TestEngine.awaitExecutor(queue);
+                    assertThat(queue.getDeliveringCount()).as(name).isOne();
+
+                    client.write("ACK\nid:" + first.replaceFirst("(?s).*\nack:(\\S+).*", "$1") + "\n\n\0");
+
+                    assertThat(client.read()).endsWith("second");
+                }
+            }
+        }
+    }
+
+    @Test
+    void connectionRouterSelectsRelayedClients() throws Exception {
+        var routers = """
+                <connection-routers><connection-router name="red">
+                  <key-type>CLIENT_ID</key-type><local-target-filter>red.*</local-target-filter>
+                </connection-router></connection-routers><acceptors>""";
+        try (var cluster = new GatewayCluster(home);
+                var engine = TestEngine.behind(
+                        cluster.leader(),
+                        0,
+                        home,
+                        EngineSettings.DEFAULT,
+                        xml -> xml.replace("protocols=", "router=red;protocols=")
+                                .replace("<acceptors>", routers))) {
+            cluster.leader().route(Route.LOCAL);
+            cluster.follower().route(cluster.toLeader());
+            var login = TestEngine.CREDENTIAL;
+            var factory = new JmsConnectionFactory(
+                    login.secretId(),
+                    login.secretKey(),
+                    "amqp://" + HOST + ":" + cluster.follower().port("all").orElseThrow());
+            try (var red = factory.createConnection();
+                    var blue = factory.createConnection()) {
+                red.setClientID("red-1");
+                red.createSession();
+                assertThat(engine.server().getSessions()).isNotEmpty();
+
+                assertThatThrownBy(() -> blue.setClientID("blue-1")).hasMessageContaining("router red rejected");
+            }
         }
     }
 

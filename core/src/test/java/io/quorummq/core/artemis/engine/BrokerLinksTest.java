@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.Limits;
@@ -13,11 +14,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
+import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
 import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,6 +157,35 @@ class BrokerLinksTest {
             assertThat(consumer.receive(30_000)).isNotNull();
             assertThat(hasRejected).isTrue();
             assertThat(target.take("orders", 1)).containsExactly("repeated");
+        }
+    }
+
+    @Test
+    void bridgeRepeatsAMessageWhoseEarlierCopyFailsWhileItArrives(@TempDir Path nearHome, @TempDir Path farHome) {
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var near = linkedTo(far, nearHome)) {
+            var earlier = new TransactionImpl(far.server().getStorageManager());
+            var ids = far.repeatedSends().ids(PostOfficeImpl.BRIDGE_CACHE_STR.concat("inbox"));
+            var arrivals = new AtomicInteger();
+            far.server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
+                @Override
+                public void beforeSend(
+                        ServerSession session, Transaction tx, Message message, boolean direct, boolean noQueue) {
+                    var id = message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID);
+                    switch (arrivals.incrementAndGet()) {
+                        case 1 -> assertThatNoException().isThrownBy(() -> ids.atomicVerify(id, earlier));
+                        case 2 -> earlier.tryRollback();
+                        default -> {}
+                    }
+                }
+            });
+
+            near.sendTo("outbox", "first", Duration.ZERO);
+            near.sendTo("outbox", "second", Duration.ZERO);
+
+            await().until(() -> near.gate("outbox").getMessageCount() == 0);
+            assertThat(far.take("inbox", 2)).containsExactlyInAnyOrder("first", "second");
+            assertThat(arrivals).hasValueGreaterThan(2);
         }
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.core.memory.MemoryBudget.Share;
 import java.time.InstantSource;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -191,12 +192,16 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
         }
     }
 
-    /** A bridge's message also counts as repeated while the original is being routed, which may have failed since. */
+    /**
+     * A bridge's message also counts as repeated while the original is being routed, which can still fail. The error
+     * must be that of a full address: after any other, a bridge keeps the message in delivery and never repeats it.
+     */
     private void awaitFirstOfBridge(SimpleString cache, byte[] id) throws ActiveMQException {
-        var isKnown = ids(cache).contains(id);
-        if (!awaitFirst(cache, id) && !isKnown) {
-            throw PendingDuplicateIds.outcomeUnknown(cache, id);
+        if (!ids(cache).contains(id)) {
+            throw new ActiveMQAddressFullException(
+                    PendingDuplicateIds.outcomeUnknown(cache, id).getMessage());
         }
+        awaitFirst(cache, id);
     }
 
     /** Makes the transaction fail to prepare or commit if another message with this id gets there first. */

@@ -74,10 +74,13 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
         if (tx == null) {
             return window().atomicVerify(id, null);
         }
-        if (pending.find(address, id).filter(held -> !held.isRolledBack()).isPresent()) {
-            return false;
+        PendingDuplicateIds.Claim claim;
+        synchronized (this) {
+            if (pending.find(address, id).filter(held -> !held.isRolledBack()).isPresent()) {
+                return false;
+            }
+            claim = claim(id, tx);
         }
-        var claim = claim(id, tx);
         if (!window().atomicVerify(id, tx)) {
             claim.withdraw();
             return false;

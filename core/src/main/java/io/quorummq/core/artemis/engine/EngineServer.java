@@ -40,6 +40,7 @@ import io.quorummq.core.artemis.queue.delay.DelayAwareMirror;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
 import io.quorummq.core.artemis.queue.seen.SeenEngine;
+import io.quorummq.core.artemis.queue.send.AutoDeleteGuard;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
@@ -96,6 +97,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugi
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.apache.activemq.artemis.utils.RunnableEx;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +126,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     private final QueueLookup lookup;
     private final DeadLetters deadLetters;
     private final MessageRouter router;
+    private final AutoDeleteGuard autoDeletion = new AutoDeleteGuard();
     private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
     private final AbandonedTemporaryAddresses abandonedAddresses = new AbandonedTemporaryAddresses(this);
     private final DeliveryAttemptTracker attempts = new DeliveryAttemptTracker(
@@ -173,6 +176,11 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
             }
         });
         registerActivateCallback(new ActivateCallback() {
+            @Override
+            public void activated() {
+                autoDeletion.load(EngineServer.super.getResourceManager());
+            }
+
             @Override
             public void activationComplete() {
                 context.serve();
@@ -376,6 +384,29 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
             security.requireLocal(user, name);
         }
         super.destroyQueue(name, client);
+    }
+
+    /** Deletes a queue. Only the automatic deletion asks for a check of the message count. */
+    @Override
+    public void destroyQueue(
+            SimpleString name,
+            @Nullable SecurityAuth client,
+            boolean ifUnused,
+            boolean closesConsumers,
+            boolean withAddress,
+            boolean ifEmpty)
+            throws Exception {
+        RunnableEx deletion = () -> super.destroyQueue(name, client, ifUnused, closesConsumers, withAddress, ifEmpty);
+        var queue = ifEmpty ? locateQueue(name) : null;
+        if (queue == null) {
+            deletion.run();
+        } else {
+            autoDeletion.delete(queue, deletion);
+        }
+    }
+
+    AutoDeleteGuard autoDeletion() {
+        return autoDeletion;
     }
 
     /** Removes an address. OpenWire would ignore that a topic of another shard is missing here. */

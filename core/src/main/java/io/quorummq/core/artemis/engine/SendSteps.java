@@ -104,6 +104,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 oversized, // Dead-letters a message from another broker that exceeds maxMsgSize.
                 context.part(DisabledRoutes.class), // Rejects a message that needs an unreadable filter.
                 topicRules, // Rejects a message that an unreadable subscription would miss.
+                server.autoDeletion(), // Keeps the queues from being deleted as empty.
                 router, // Applies the table in Origin to a message that no queue takes.
                 arrival, // Sets the arrival time, and makes a copy durable.
                 deletedQueues, // Notes the queues of a transaction.

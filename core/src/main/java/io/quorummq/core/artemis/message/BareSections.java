@@ -124,7 +124,8 @@ public final class BareSections {
         }
     }
 
-    private static ByteBuffer written(Object section) {
+    /** Encodes a section or other value as Artemis does. */
+    public static ByteBuffer written(Object section) {
         var encoder = TLSEncode.getEncoder();
         var out = Unpooled.buffer();
         encoder.setByteBuffer(new NettyWritable(out));

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.quorummq.core.artemis.message.BareSections;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.Message;
@@ -8,6 +11,7 @@ import org.apache.activemq.artemis.core.persistence.CoreMessageObjectPools;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServerLogger;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.apache.qpid.proton.amqp.messaging.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,12 +50,9 @@ public final class CopyableAmqpMessage extends AMQPLargeMessage {
     public @Nullable Message copy(long id, boolean isMove) {
         var copy = new CopyableAmqpMessage(id, messageFormat, coreMessageObjectPools, getStorageManager());
         copy.setDurable(isDurable());
-        // Removing the expiry time encodes the properties section again, so a message without one keeps its file as it
-        // is.
-        var losesExpiry = isMove && properties != null && properties.getAbsoluteExpiryTime() != null;
         var skipped = new AtomicInteger();
         try {
-            var head = losesExpiry ? newHeaderWithoutExpiry(skipped) : null;
+            var head = isMove ? newHeaderWithoutExpiry(skipped) : null;
             getLargeBody().copyInto(copy, head, skipped.get());
             copy.releaseResources(true, true);
             MessageCopier.copyAdditions(this, copy);
@@ -60,5 +61,20 @@ public final class CopyableAmqpMessage extends AMQPLargeMessage {
             ActiveMQServerLogger.LOGGER.lareMessageErrorCopying(this, e);
             return null;
         }
+    }
+
+    /** Replaces only the header if it can. Artemis also encodes the properties again. */
+    @Override
+    protected @Nullable ByteBuf newHeaderWithoutExpiry(AtomicInteger skipped) {
+        if (properties != null && properties.getAbsoluteExpiryTime() != null) {
+            return super.newHeaderWithoutExpiry(skipped);
+        }
+        if (header == null) {
+            return null;
+        }
+        var unlimited = new Header(header);
+        unlimited.setTtl(null);
+        skipped.set(getPositionAfterDeliveryAnnotations());
+        return Unpooled.wrappedBuffer(BareSections.written(unlimited));
     }
 }

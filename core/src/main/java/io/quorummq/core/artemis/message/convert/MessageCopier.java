@@ -71,6 +71,7 @@ public final class MessageCopier {
         var properties = AMQPMessageBrokerAccessor.getCurrentProperties(from);
         var application = AMQPMessageBrokerAccessor.getDecodedApplicationProperties(from);
         if (header != null) {
+            to.setPriority(from.getPriority()); // Artemis keeps it in a field as well.
             ArtemisFields.AMQP_HEADER.set(to, new Header(header));
         }
         if (annotations != null && annotations.getValue() != null) {

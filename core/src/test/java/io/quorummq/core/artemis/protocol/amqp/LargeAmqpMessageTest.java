@@ -14,6 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AmqpInterceptor;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
@@ -121,6 +124,30 @@ final class LargeAmqpMessageTest {
         client.send("orders", Message.create("next").subject("next"));
 
         assertThat(receiver.receive(30, SECONDS).message().subject()).isEqualTo("next");
+    }
+
+    @Test
+    void expiredMessageLosesItsTimeToLiveAndKeepsAChangedPriority() throws Exception {
+        engine.create("expired", QueueAttributes.DEFAULT);
+        engine.server()
+                .getAddressSettingsRepository()
+                .addMatch("brief", new AddressSettings().setExpiryAddress(SimpleString.of("expired")));
+        client.send("brief", Message.create(BODY).timeToLive(600_000));
+        engine.gate("brief").changeReferencesPriority(null, (byte) 8);
+
+        engine.gate("brief").expireReferences((Filter) null);
+
+        await().until(() -> engine.gate("expired").peekFirstMessage() != null);
+        var stored = engine.gate("expired").peekFirstMessage().getMessage();
+        try (var core = engine.core()) {
+            var session = core.createSession();
+            // Artemis' own conversion, which its core links use, reads the header from the file.
+            var overLinks = stored.toCore().getExpiration();
+            var received =
+                    session.createConsumer(session.createQueue("expired")).receive(30_000);
+            assertThat(List.<Number>of(overLinks, received.getJMSExpiration(), received.getJMSPriority()))
+                    .containsExactly(0L, 0L, 8);
+        }
     }
 
     @Test

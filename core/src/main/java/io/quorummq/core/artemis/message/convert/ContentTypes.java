@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.message.convert;
 
 import java.util.List;
-import java.util.Objects;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
@@ -25,7 +24,11 @@ public final class ContentTypes {
         if (message instanceof AMQPMessage amqp) {
             amqp.getTimestamp(); // Decodes the fields.
             var fields = AMQPMessageBrokerAccessor.getCurrentProperties(amqp);
-            return fields == null ? null : Objects.toString(fields.getContentType(), null);
+            if (fields != null && fields.getContentType() != null) {
+                return fields.getContentType().toString();
+            }
+            // An AMQP client can have received an MQTT message and sent it on.
+            return amqp.getObjectProperty(MQTTUtil.MQTT_CONTENT_TYPE_KEY) instanceof String type ? type : null;
         }
         for (var property : PROPERTIES) {
             if (message.getObjectProperty(property) instanceof SimpleString type) {

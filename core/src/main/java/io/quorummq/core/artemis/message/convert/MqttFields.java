@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,7 @@ public final class MqttFields {
 
     /** Returns the address of the response topic. */
     public static @Nullable String responseAddress(Message core) {
-        return core.getObjectProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY) instanceof SimpleString topic
+        return core.getObjectProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY) instanceof CharSequence topic
                 ? MQTTUtil.getCoreAddressFromMqttTopic(topic.toString(), DOTTED)
                 : null;
     }

@@ -22,6 +22,7 @@ import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageIdHelper;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,10 +117,26 @@ public final class MessageMetadataReader {
         if (properties != null && properties.getValue() != null) {
             var values = CoreValueConverter.map(properties.getValue());
             // An AMQP client has received an MQTT message and sent it on.
-            if (values.containsKey(MQTTUtil.MQTT_USER_PROPERTY_EXISTS_KEY.toString())) {
+            if (values.containsKey(MQTTUtil.MQTT_QOS_LEVEL_KEY.toString())) {
+                readMqttFields(message, head == null ? new Properties() : head);
                 MqttFields.userProperties(message).forEach(values::putIfAbsent);
             }
             addProperties(values);
+        }
+    }
+
+    /** Fills the fields that the AMQP client has left empty. */
+    private void readMqttFields(AMQPMessage message, Properties head) {
+        var responseAddress = MqttFields.responseAddress(message);
+        if (head.getReplyTo() == null) {
+            metadata.replyTo(replyTo(responseAddress, true));
+        }
+        if (head.getCorrelationId() == null) {
+            metadata.correlationId(correlationId(
+                    MqttFields.correlationId(message), head.getReplyTo() != null || responseAddress != null));
+        }
+        if (head.getContentType() == null) {
+            metadata.contentType(text(ContentTypes.of(message)));
         }
     }
 

@@ -166,11 +166,65 @@ final class MessageFidelityTest {
             rest.client().call("PUT", "/queues/sensor", Map.of());
             mqtt.send("sensor", ContentExamplesTest.of(Wire.MQTT, content));
 
-            expectSelected(
-                    clients, "sensor", "v_color = 'red' AND JMSCorrelationID = 'c' AND JMS_AMQP_ContentType = 't'", 1);
+            var selector = "v_color = 'red' AND JMSCorrelationID = 'c' AND JMS_AMQP_ContentType = 't'";
+            expectSelected(clients, "sensor", selector, 1);
             receive(amqp, "sensor");
             amqp.forward("relayed");
-            assertThat(receive(rest, "relayed").get(0).properties()).isEqualTo(content.properties());
+            expectSelected(clients, "relayed", selector, 1);
+            var relayed = receive(rest, "relayed").get(0);
+            assertThat(relayed.properties()).isEqualTo(content.properties());
+            assertThat(relayed.parts()).containsEntry("correlation-id", "c").containsEntry("content-type", "t");
+        }
+    }
+
+    @Test
+    void fieldThatTheProducerHasNotSetIsNull() throws Exception {
+        try (var clients = new JmsClients(node)) {
+            for (var sender : JmsClients.WIRES) {
+                var session = clients.session(sender);
+                var message = session.createMessage();
+                clients.producer(sender).send(session.createQueue("unset"), message);
+                message.setIntProperty("JMSXGroupSeq", 2);
+                clients.producer(sender).send(session.createQueue("set"), message);
+            }
+
+            expectSelected(clients, "unset", "JMSXGroupSeq IS NULL", 3);
+            expectSelected(clients, "unset", "JMSXGroupSeq = 0", 3);
+            expectSelected(clients, "set", "JMSXGroupSeq IS NOT NULL", 3);
+            expectSelected(clients, "unset", "__HDR_MESSAGE_ID IS NULL", 2);
+        }
+    }
+
+    @Test
+    void stompHeadersWithJmsNamesCanBeSelectedAsText() throws Exception {
+        var content = new Content()
+                .withBody("x")
+                .put(Content.PROPERTY + "JMSXGroupSeq", "2")
+                .put(Content.PROPERTY + "other", "2");
+        try (var clients = new JmsClients(node);
+                var stomp = (StompLink) connect(node, Wire.STOMP)) {
+            stomp.send("/queue/texts", ContentExamplesTest.of(Wire.STOMP, content));
+
+            for (var comparison :
+                    List.of("= '2'", "IN ('2')", "LIKE '2%'", "= other", "= 2", "> -1", "BETWEEN 1 AND 3")) {
+                expectSelected(clients, "texts", "JMSXGroupSeq " + comparison, 1);
+            }
+        }
+    }
+
+    @Test
+    void amqpConsumerCanCompareAPropertyWithTheNameOfADeliveryMode() throws Exception {
+        try (var clients = new JmsClients(node)) {
+            var session = clients.session(Wire.AMQP);
+            var message = session.createMessage();
+            message.setStringProperty("kind", "PERSISTENT");
+            message.setStringProperty("größe", "NON_PERSISTENT");
+            clients.producer(Wire.AMQP).send(session.createQueue("kinds"), message);
+
+            assertThat(clients.browse(Wire.AMQP, "kinds", "kind = 'PERSISTENT' AND (JMSDeliveryMode) = 'PERSISTENT'"))
+                    .hasSize(1);
+            assertThat(clients.browse(Wire.AMQP, "kinds", "größe<>'NON_PERSISTENT' OR kind = 'DURABLE'"))
+                    .isEmpty();
         }
     }
 
@@ -211,6 +265,11 @@ final class MessageFidelityTest {
             clients.producer(Wire.AMQP).send(qpid.createQueue("responses"), reply);
 
             expectSelected(clients, "responses", "JMSCorrelationID = '" + request.getJMSMessageID() + "'", 1);
+            for (var wire : JmsClients.WIRES) {
+                assertThat(clients.browse(wire, "responses", null).get(0).getJMSCorrelationID())
+                        .as("over %s", wire)
+                        .isEqualTo(request.getJMSMessageID());
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.message.convert.DeliveryModes;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.FilterConstants;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.selector.filter.Expression;
 import org.apache.activemq.artemis.selector.filter.FilterException;
 import org.apache.activemq.artemis.selector.filter.Filterable;
@@ -45,8 +46,11 @@ final class JmsHeader extends PropertyExpression {
             return operand;
         }
         var name = property.getName();
-        if (MessageIdOperand.hasName(name)) {
+        if (MessageIdOperand.replaces(name, parent)) {
             return new MessageIdOperand(name, parent, operator);
+        }
+        if (name.equals(MessageUtil.JMSXGROUPSEQ)) {
+            return new GroupSequenceOperand(parent);
         }
         var field = FIELDS.get(name);
         return field == null ? new JmsProperty(name) : new JmsHeader(name, field);

@@ -9,10 +9,12 @@ import io.quorummq.core.message.ReservedProperties;
 import java.util.Date;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.apache.activemq.artemis.reader.MessageUtil;
+import org.apache.activemq.artemis.selector.filter.BinaryExpression;
+import org.apache.activemq.artemis.selector.filter.ConstantExpression;
+import org.apache.activemq.artemis.selector.filter.Expression;
 import org.apache.activemq.artemis.selector.filter.FilterException;
 import org.apache.activemq.artemis.selector.filter.Filterable;
 import org.apache.activemq.artemis.selector.filter.PropertyExpression;
@@ -24,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A property in a filter. It has the value that a JMS consumer sees, wherever the producer's protocol has stored it. */
 final class JmsProperty extends PropertyExpression {
-    private static final Pattern INTEGER = Pattern.compile("-?\\d{1,9}");
-
     JmsProperty(String name) {
         super(name);
     }
@@ -37,12 +37,18 @@ final class JmsProperty extends PropertyExpression {
                 : null;
     }
 
+    /** The parser turns {@code IS NULL} and {@code IS NOT NULL} into a comparison with a constant. */
+    static boolean isNullTest(Expression comparison) {
+        return comparison instanceof BinaryExpression binary
+                && binary.getRight() instanceof ConstantExpression constant
+                && constant.getValue() == null;
+    }
+
     @Override
     public @Nullable Object evaluate(Filterable filtered) throws FilterException {
         var value = super.evaluate(filtered);
         if (value == null) {
             return switch (getName()) {
-                case MessageUtil.JMSXGROUPSEQ -> read(filtered, Message::getGroupSequence);
                 case AMQPMessageSupport.JMS_AMQP_CONTENT_TYPE -> read(filtered, ContentTypes::of);
                 case MessageUtil.CORRELATIONID_HEADER_NAME_STRING -> read(filtered, MqttFields::correlationId);
                 default ->
@@ -53,13 +59,6 @@ final class JmsProperty extends PropertyExpression {
                                     message ->
                                             MqttFields.userProperties(message).get(getName()));
             };
-        }
-        if (value instanceof String text) {
-            // A STOMP producer can send the number only as text.
-            return getName().equals(MessageUtil.JMSXGROUPSEQ)
-                            && INTEGER.matcher(text).matches()
-                    ? Integer.valueOf(text)
-                    : text;
         }
         var isOfAmqpOnly = value instanceof Symbol
                 || value instanceof UUID

@@ -38,8 +38,9 @@ final class MessageIdOperand extends PropertyExpression {
         this.operator = operator;
     }
 
-    static boolean hasName(String name) {
-        return NAMES.contains(name);
+    /** Consumers also see the third name as a property, whose presence marks the messages of ActiveMQ Classic clients. */
+    static boolean replaces(String name, Expression comparison) {
+        return NAMES.contains(name) && !(name.equals(OpenWire.MESSAGE_ID) && JmsProperty.isNullTest(comparison));
     }
 
     @Override

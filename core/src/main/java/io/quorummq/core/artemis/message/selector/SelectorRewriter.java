@@ -37,6 +37,11 @@ public final class SelectorRewriter {
     private static final Pattern MODE = Pattern.compile(
             "\\b(?:JMSDeliveryMode|AMQDurable)\\s*(=|<>)\\s*'(NON_)?(?:PERSISTENT|DURABLE)'" + "|'[^']*+'");
 
+    /** Matches a property that is compared with the name of a delivery mode, and other quoted text to skip it. */
+    private static final Pattern MODE_AS_VALUE = Pattern.compile(
+            "((?:\\w|\"(?!JMSDeliveryMode\"|AMQDurable\")[^\"]*+\")\\s*+(?:=|<>)\\s*+'(?:NON_)?PERSIS)TENT'"
+                    + "|'[^']*+'|\"[^\"]*+\"");
+
     private SelectorRewriter() {}
 
     /**
@@ -46,6 +51,13 @@ public final class SelectorRewriter {
     public static String ofConsumer(String selector) {
         return MODE.matcher(quoted(selector))
                 .replaceAll(token -> Matcher.quoteReplacement(token.group(1) == null ? token.group() : mode(token)));
+    }
+
+    /** Also splits the literal in {@code kind = 'PERSISTENT'}, which Artemis would replace with {@code 'DURABLE'}. */
+    public static String ofAmqpConsumer(String selector) {
+        return MODE_AS_VALUE
+                .matcher(ofConsumer(selector))
+                .replaceAll(token -> token.group(1) == null ? "$0" : "$1' + 'TENT'");
     }
 
     /**

@@ -34,7 +34,7 @@ final class LinkSelectorRewriter implements EventHandler {
                     new AmqpJmsSelectorFilter(
                             isSubscription(source)
                                     ? SelectorRewriter.quoted(selector)
-                                    : SelectorRewriter.ofConsumer(selector)));
+                                    : SelectorRewriter.ofAmqpConsumer(selector)));
             source.setFilter(filters);
         }
     }

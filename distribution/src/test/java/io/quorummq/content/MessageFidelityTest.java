@@ -221,6 +221,7 @@ final class MessageFidelityTest {
             message.setStringProperty("größe", "NON_PERSISTENT");
             clients.producer(Wire.AMQP).send(session.createQueue("kinds"), message);
 
+            expectSelected(clients, "kinds", "kind = 'PERSIS' + 'TENT'", 1);
             assertThat(clients.browse(Wire.AMQP, "kinds", "kind = 'PERSISTENT' AND (JMSDeliveryMode) = 'PERSISTENT'"))
                     .hasSize(1);
             assertThat(clients.browse(Wire.AMQP, "kinds", "größe<>'NON_PERSISTENT' OR kind = 'DURABLE'"))

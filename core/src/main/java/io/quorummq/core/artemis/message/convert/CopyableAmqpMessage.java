@@ -24,6 +24,36 @@ public final class CopyableAmqpMessage extends AMQPLargeMessage {
         super(id, format, null, pools, storage);
     }
 
+    private CopyableAmqpMessage(AMQPLargeMessage received) {
+        super(
+                received.getMessageID(),
+                received.getMessageFormat(),
+                received.getExtraProperties(),
+                null,
+                received.getStorageManager(),
+                received.getLargeBody());
+        var sections = received.getSavedEncodeBuffer();
+        try {
+            readSavedEncoding(sections.duplicate());
+        } finally {
+            received.releaseEncodedBufferAfterWrite();
+        }
+        reloadExpiration(received.getExpiration());
+        setReencoded(received.isReencoded());
+        setConnectionID(received.getConnectionID());
+        getLargeBody().setMessage(this);
+    }
+
+    /**
+     * Takes over the file of a large message that Artemis' own reader has received, as on a federation link, before it is
+     * routed. Returns any other message as it is.
+     */
+    static Message adopt(Message received) {
+        return received.getClass() == AMQPLargeMessage.class
+                ? new CopyableAmqpMessage((AMQPLargeMessage) received)
+                : received;
+    }
+
     /** Reads a record of Artemis' {@code AMQPLargeMessagePersister}. Early versions of it end after the sections. */
     public static Message read(ActiveMQBuffer record) {
         var id = record.readLong();

@@ -54,7 +54,7 @@ public final class IncomingBody {
         }
         var content = contentOf(head, protocol);
         if (content == null) {
-            return router.route(head);
+            return router.route(CopyableAmqpMessage.adopt(head));
         }
 
         return routeAsLarge(session.getStorageManager(), head, file -> BodyEncoder.encode(file, content), router);

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AmqpInterceptor;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
@@ -128,10 +131,7 @@ final class LargeAmqpMessageTest {
 
     @Test
     void expiredMessageLosesItsTimeToLiveAndKeepsAChangedPriority() throws Exception {
-        engine.create("expired", QueueAttributes.DEFAULT);
-        engine.server()
-                .getAddressSettingsRepository()
-                .addMatch("brief", new AddressSettings().setExpiryAddress(SimpleString.of("expired")));
+        addExpiryQueue(engine, "brief");
         client.send("brief", Message.create(BODY).timeToLive(600_000));
         engine.gate("brief").changeReferencesPriority(null, (byte) 8);
 
@@ -148,6 +148,60 @@ final class LargeAmqpMessageTest {
             assertThat(List.<Number>of(overLinks, received.getJMSExpiration(), received.getJMSPriority()))
                     .containsExactly(0L, 0L, 8);
         }
+    }
+
+    @Test
+    void federatedMessageKeepsAnAddedPropertyWhenItExpires(@TempDir Path nearHome) throws Exception {
+        var link = """
+                <broker-connections>
+                  <amqp-connection uri="tcp://127.0.0.1:%d" name="far" user="%s" password="%s">
+                    <federation>
+                      <local-queue-policy name="all"><include address-match="#" queue-match="orders"/></local-queue-policy>
+                    </federation>
+                  </amqp-connection>
+                </broker-connections>
+                <addresses>
+                  <address name="orders"><anycast><queue name="orders"/></anycast></address>
+                """.formatted(engine.port(), TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey());
+        try (var near = TestEngine.withBrokerXml(nearHome, xml -> xml.replace("<addresses>", link));
+                var nearClient = new AmqpClient(near)) {
+            addExpiryQueue(near, "orders");
+            near.server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
+                @Override
+                public void beforeSend(
+                        ServerSession session,
+                        Transaction tx,
+                        org.apache.activemq.artemis.api.core.Message message,
+                        boolean direct,
+                        boolean noAutoCreate) {
+                    message.putStringProperty("added", "here").reencode();
+                }
+            });
+            nearClient.connection().openReceiver("orders", new ReceiverOptions().creditWindow(0));
+            client.send("orders", Message.create(BODY).priority((byte) 7).property("own", "there"));
+
+            await().until(() -> near.gate("orders").expireReferences((Filter) null) == 1);
+
+            var expired = nearClient
+                    .connection()
+                    .openReceiver("expired")
+                    .receive(30, SECONDS)
+                    .<byte[]>message();
+            assertThat(expired.property("added")).isEqualTo("here");
+            assertThat(expired.property("own")).isEqualTo("there");
+            assertThat(expired.priority()).isEqualTo((byte) 7);
+            assertThat(expired.durable()).isTrue();
+            assertThat(expired.body()).isEqualTo(BODY);
+            await().untilAsserted(() -> assertThat(near.largeBodies()).isEmpty());
+            await().untilAsserted(() -> assertThat(engine.largeBodies()).isEmpty());
+        }
+    }
+
+    private static void addExpiryQueue(TestEngine engine, String address) {
+        engine.create("expired", QueueAttributes.DEFAULT);
+        engine.server()
+                .getAddressSettingsRepository()
+                .addMatch(address, new AddressSettings().setExpiryAddress(SimpleString.of("expired")));
     }
 
     @Test

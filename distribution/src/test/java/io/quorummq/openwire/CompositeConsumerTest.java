@@ -88,6 +88,30 @@ final class CompositeConsumerTest {
         assertOnlyUnreceivedMessagesRemain();
     }
 
+    @Test
+    void xaBranchCoversCopiesOfAMessageInSeveralQueues() throws Exception {
+        var login = SharedOpenWireNode.CREDENTIAL;
+        try (var sender = NODE.classic("");
+                var connection = ClassicClient.xaAt("tcp://127.0.0.1:" + NODE.port())
+                        .createXAConnection(login.secretId(), login.secretKey())) {
+            connection.start();
+            var session = connection.createXASession();
+            var consumer = session.createConsumer(session.createQueue(composite));
+            var resource = session.getXAResource();
+            var xid = new XidImpl(new byte[] {1}, 1, name.getBytes(UTF_8));
+            resource.start(xid, XAResource.TMNOFLAGS);
+            receive(consumer, 12);
+            resource.end(xid, XAResource.TMSUSPEND);
+            var sending = sender.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            sending.createProducer(sending.createQueue(composite)).send(sending.createTextMessage("copy"));
+            resource.start(xid, XAResource.TMRESUME);
+            receive(consumer, 3);
+            resource.end(xid, XAResource.TMSUCCESS);
+            resource.commit(xid, true);
+        }
+        assertOnlyUnreceivedMessagesRemain();
+    }
+
     /** Returns the last message. */
     private TextMessage receive(MessageConsumer consumer, int count) throws JMSException {
         var message = (TextMessage) consumer.receive(30_000);

@@ -2,11 +2,15 @@
 package io.quorummq.core.artemis.message;
 
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
+import io.quorummq.core.artemis.message.OpenWireRange.Delivery;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -15,8 +19,8 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /**
- * An incoming OpenWire acknowledgement, which names a range of messages in delivery order. For a composite destination
- * ({@code a,b}), the range can span several queues, but Artemis applies it only to the queue of its last message.
+ * An incoming OpenWire acknowledgement, which names a range of messages in the order in which the application received them.
+ * Artemis assumes delivery order, and for a composite destination ({@code a,b}) applies it only to the queue of its last message.
  */
 public record OpenWireAck(Object command, RemotingConnection connection) {
     private static final String PROCESSOR =
@@ -27,13 +31,17 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
 
     private static final AtomicLong DELIVERIES = new AtomicLong();
 
-    /** Returns an interceptor that splits each range by queue, or empty if OpenWire is not installed. */
+    /** Returns an interceptor that splits the ranges that Artemis would misapply, or empty if OpenWire is not installed. */
     public static Optional<BaseInterceptor<?>> splitter() {
+        Map<ServerConsumer, Integer> unidentified = Collections.synchronizedMap(new WeakHashMap<>());
         return OpenWire.interceptor((command, connection) -> {
             if (command.getClass().getSimpleName().equals("MessageAck")) {
                 var ack = new OpenWireAck(command, connection);
-                if (ack.count() > 1 && (ack.isStandard() || (boolean) call(command, "isPoisonAck"))) {
-                    ack.splitByQueue();
+                var isRange = ack.count() > 1;
+                if (ack.isStandard()
+                        ? isRange || !unidentified.isEmpty()
+                        : isRange && (boolean) call(command, "isPoisonAck")) {
+                    ack.split(unidentified);
                 }
             }
             return true;
@@ -42,7 +50,13 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
 
     /** Records the position of a delivery. The caller must hold the lock that orders the deliveries of the connection. */
     public static void recordDelivery(MessageReference ref, ServerConsumer consumer, Object id) {
-        ref.setProtocolData(Delivery.class, new Delivery(id, consumer.getSequentialID(), DELIVERIES.incrementAndGet()));
+        ref.setProtocolData(
+                Delivery.class,
+                new Delivery(
+                        id,
+                        consumer.getSequentialID(),
+                        DELIVERIES.incrementAndGet(),
+                        ref.getMessage().getPriority()));
     }
 
     public boolean isStandard() throws ReflectiveOperationException {
@@ -61,11 +75,26 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
         return (int) call(command, "getMessageCount");
     }
 
-    /** Replaces the range with these consecutive messages. */
-    public void narrowTo(List<Object> ids) throws ReflectiveOperationException {
-        set("FirstMessageId", ids.get(0));
-        set("LastMessageId", ids.get(ids.size() - 1));
-        set("MessageCount", ids.size());
+    /** Narrows the range to its last messages. Returns false if they are not held, or if its first message still is. */
+    public boolean narrowToLast(int count, List<ServerConsumer> consumers) throws ReflectiveOperationException {
+        var range = range(consumers);
+        if (range.first() >= 0 || range.last() + 1 < count) {
+            return false;
+        }
+        set("FirstMessageId", range.held().get(range.last() + 1 - count).id);
+        set("MessageCount", count);
+        return true;
+    }
+
+    /** Returns whether the messages of this range in a transaction can be identified. */
+    public boolean isIdentifiable(List<ServerConsumer> consumers) throws ReflectiveOperationException {
+        var range = range(consumers);
+        if (range.first() < 0 || range.last() < 0) {
+            return false;
+        }
+        var span = range.inDeliveryOrder().size();
+        return (span > 0 && span <= count())
+                || range.received(count(), 0).messages().size() == count();
     }
 
     public void ignore() throws ReflectiveOperationException {
@@ -98,11 +127,6 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
         return found;
     }
 
-    /** Returns the IDs of the unacknowledged messages of these consumers, in the order in which a range covers them. */
-    public static List<Object> heldIds(List<ServerConsumer> consumers) {
-        return ids(held(consumers));
-    }
-
     private static List<Delivery> held(List<ServerConsumer> consumers) {
         var held = new ArrayList<Delivery>();
         for (var consumer : consumers) {
@@ -115,43 +139,93 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
             }
         }
         if (consumers.size() > 1) {
-            held.sort(Comparator.comparingLong(Delivery::position));
+            held.sort(Comparator.comparingLong(delivery -> delivery.position));
         }
         return held;
     }
 
-    private static List<Object> ids(List<Delivery> deliveries) {
-        return deliveries.stream().map(Delivery::id).toList();
+    /** An index is negative if that message is not held. */
+    private OpenWireRange range(List<ServerConsumer> consumers) throws ReflectiveOperationException {
+        var held = held(consumers);
+        // Copies of a message in different queues have the same ID. The destination is that of the last message.
+        var source = consumers.get(0);
+        for (var consumer : consumers) {
+            if (destination(consumer).equals(call(command, "getDestination"))) {
+                source = consumer;
+            }
+        }
+        var lastId = last();
+        var last = -1;
+        for (var i = 0; i < held.size() && last < 0; i++) {
+            if (held.get(i).consumer == source.getSequentialID()
+                    && held.get(i).id.equals(lastId)) {
+                last = i;
+            }
+        }
+        var ids = held.stream().map(delivery -> delivery.id).toList();
+        return new OpenWireRange(held, count() == 1 ? last : ids.indexOf(first()), last);
     }
 
-    private void splitByQueue() throws ReflectiveOperationException {
+    /** @param unidentified for each consumer, how many of its held messages are acknowledged but not yet identified */
+    private void split(Map<ServerConsumer, Integer> unidentified) throws ReflectiveOperationException {
         var consumers = consumers();
-        if (consumers.size() < 2) {
+        if (consumers.isEmpty() || (count() <= 1 && !unidentified.containsKey(consumers.get(0)))) {
             return;
         }
-        var first = first();
-        var candidates = held(consumers).stream()
-                .dropWhile(delivery -> !delivery.id.equals(first))
-                .limit(count())
-                .toList();
-        // Copies of a message in different queues have the same ID.
-        var range = candidates.subList(0, ids(candidates).lastIndexOf(last()) + 1);
-        if (range.isEmpty()) {
+        var range = range(consumers);
+        if (range.first() < 0) {
             return;
         }
+        if (range.last() < 0) {
+            ignore(); // Artemis would acknowledge all later messages.
+            return;
+        }
+        var first = range.held().get(range.first());
+        first.startsTransactedRange |= call(command, "getTransactionId") != null;
+        var messages = range.inDeliveryOrder();
+        if (!first.startsTransactedRange) {
+            var received = range.received(count(), unidentified.getOrDefault(consumers.get(0), 0));
+            messages = received.messages();
+            unidentified.remove(consumers.get(0));
+            if (received.unidentified() > 0) {
+                unidentified.put(consumers.get(0), received.unidentified());
+                if (!isStandard()) {
+                    range.held().forEach(delivery -> delivery.mayBeRejected = true);
+                }
+            }
+        } else if (messages.size() != count()) {
+            // A commit cannot wait for later ranges. Current clients do not use ranges in a transaction if they
+            // reorder.
+            messages = range.received(count(), 0).messages();
+        }
+        if (consumers.size() > 1 || !messages.equals(range.inDeliveryOrder())) {
+            applyTo(messages, consumers);
+        }
+    }
+
+    private void applyTo(List<Delivery> messages, List<ServerConsumer> consumers) throws ReflectiveOperationException {
+        // Artemis returns the count as prefetch credit, which must not wait for unidentified messages.
+        var credit = count();
         var type = Class.forName(PROCESSOR);
         var processor = type.getConstructor(type.getEnclosingClass()).newInstance(connection);
         for (var consumer : consumers) {
-            set("Destination", call(consumer.getProtocolData(), "getOpenwireDestination"));
+            set("Destination", destination(consumer));
             // Rollbacks can reorder a consumer's list, and a range in it could then include other messages.
-            for (var delivery : range) {
+            for (var delivery : messages) {
                 if (delivery.consumer == consumer.getSequentialID()) {
-                    narrowTo(List.of(delivery.id));
+                    set("FirstMessageId", delivery.id);
+                    set("LastMessageId", delivery.id);
+                    set("MessageCount", consumers.size() > 1 ? 1 : credit);
+                    credit = 0;
                     type.getMethod("processMessageAck", command.getClass()).invoke(processor, command);
                 }
             }
         }
         ignore();
+    }
+
+    private static Object destination(ServerConsumer consumer) throws ReflectiveOperationException {
+        return call(consumer.getProtocolData(), "getOpenwireDestination");
     }
 
     private static Object call(Object target, String getter) throws ReflectiveOperationException {
@@ -163,6 +237,4 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
         type.getMethod("set" + property, type.getMethod("get" + property).getReturnType())
                 .invoke(command, value);
     }
-
-    private record Delivery(Object id, long consumer, long position) {}
 }

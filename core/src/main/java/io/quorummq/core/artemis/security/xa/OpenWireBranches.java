@@ -98,18 +98,14 @@ public final class OpenWireBranches {
         var previous = lastRanges.put(consumers.get(0), new Range(first, count, branch, false));
         var repeated =
                 previous != null && previous.isOutcomeMissed && previous.first.equals(first) ? previous.count : 0;
-        var held = OpenWireAck.heldIds(consumers);
-        var start = held.indexOf(first);
-        var end = held.indexOf(last) + 1;
         var added = count - repeated;
         if (repeated > 0 && added > 0) {
             // After a rollback, the application may have received the repeated messages again.
             var isRetry = previous != null && previous.branch.getState() == Transaction.State.ROLLEDBACK;
-            if (!isRetry && start < 0 && end >= added) {
-                ack.narrowTo(held.subList(end - added, end));
+            if (!isRetry && ack.narrowToLast(added, consumers)) {
                 return;
             }
-        } else if (start >= 0 && start < end && end - start <= count) {
+        } else if (ack.isIdentifiable(consumers)) {
             return;
         }
         // After the rollback, the client redelivers the whole range itself.

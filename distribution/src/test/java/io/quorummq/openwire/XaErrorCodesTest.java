@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.cli.InProcessCommand;
 import io.quorummq.core.credential.Credential;
 import jakarta.jms.JMSException;
+import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XAConnectionFactory;
 import jakarta.jms.XASession;
@@ -127,6 +128,51 @@ final class XaErrorCodesTest {
 
             assertFails(XAException.XAER_NOTA, () -> resource.end(xid, XAResource.TMSUCCESS));
             assertFails(XAException.XAER_NOTA, () -> resource.commit(xid, true));
+        }
+    }
+
+    /** The Classic client does not wait for the response to a start, so it continues after a duplicate ID. */
+    @ParameterizedTest
+    @ValueSource(strings = {"send", "receive"})
+    void workOfAnotherTenantWithTheSameXidStaysOutOfTheBranch(String work) throws Exception {
+        var name = "xa-" + work;
+        for (var command : List.of("tenant create @", "credential add @ --secret-key=key --tenant=@")) {
+            var result =
+                    InProcessCommand.run(NODE.home(), command.replace("@", name).split(" ", -1));
+            assertThat(result.exitCode()).as(result.output()).isZero();
+        }
+        var factory = ClassicClient.xaAt(
+                "tcp://127.0.0.1:" + NODE.port() + "?jms.watchTopicAdvisories=false&jms.xaAckMode=1");
+        try (var owner = connect("openwire");
+                var tenant = factory.createXAConnection(name, "key")) {
+            tenant.start();
+            var own = owner.createXASession();
+            var xid = endedBranch(own, name);
+            var plain = tenant.createXASession();
+            var queue = plain.createQueue(name + ".orders");
+            plain.createProducer(queue).send(plain.createTextMessage("first"));
+
+            try (var foreign = tenant.createXASession()) {
+                var resource = foreign.getXAResource();
+                resource.start(xid, XAResource.TMNOFLAGS);
+                if (work.equals("send")) {
+                    foreign.createProducer(queue).send(foreign.createTextMessage("uncommitted"));
+                } else {
+                    assertThat(foreign.createConsumer(queue).receive(30_000)).isNotNull();
+                }
+                assertFails(XAException.XAER_NOTA, () -> resource.end(xid, XAResource.TMSUCCESS));
+            }
+            own.getXAResource().commit(xid, true);
+        }
+        try (var tenant = factory.createXAConnection(name, "key")) {
+            tenant.start();
+            var session = tenant.createXASession();
+            var queue = session.createQueue(name + ".orders");
+            session.createProducer(queue).send(session.createTextMessage("last"));
+            var consumer = session.createConsumer(queue);
+            for (var text : List.of("first", "last")) {
+                assertThat(((TextMessage) consumer.receive(30_000)).getText()).isEqualTo(text);
+            }
         }
     }
 

@@ -345,7 +345,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        OpenWireBranches.interceptor(server.branches()).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        OpenWireBranches.interceptor(server).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireAck.splitter().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
         OpenWireDispatcher.interceptor(server, server.openWireClients().advisories()::beforeDispatch)

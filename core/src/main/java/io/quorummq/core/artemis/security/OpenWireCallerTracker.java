@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.security.XaCompletion.Kind;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Map;
 import java.util.Optional;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
@@ -18,8 +19,8 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the OpenWire client that ends a distributed transaction. Artemis performs this command without passing on
- * who sent it. An interceptor sees each command first, on the same thread, and records the client.
+ * Identifies the OpenWire client that uses a distributed transaction. Artemis looks up the branch without passing on
+ * who sent the command. An interceptor sees each command first, on the same thread, and records the client.
  */
 public final class OpenWireCallerTracker {
     /** An ID that no credential can have. */
@@ -52,6 +53,8 @@ public final class OpenWireCallerTracker {
                     && connection instanceof SecurityAuth client) {
                 var type = (Byte) command.getClass().getMethod("getType").invoke(command);
                 LAST.set(new Command(client, OperationContextImpl.getContext(), COMPLETIONS.get(type.intValue())));
+            } else if (connection instanceof SecurityAuth client && isWorkInBranch(command)) {
+                LAST.set(new Command(client, OperationContextImpl.getContext(), null));
             } else {
                 LAST.set(null);
             }
@@ -65,6 +68,13 @@ public final class OpenWireCallerTracker {
             OrderlyRelease.inspect(command, connection);
             return true;
         });
+    }
+
+    /** Returns whether the command is a send or an acknowledgement in an XA branch. */
+    private static boolean isWorkInBranch(Object command) throws ReflectiveOperationException {
+        var kind = command.getClass();
+        return (kind.getSimpleName().endsWith("Message") || kind.getSimpleName().equals("MessageAck"))
+                && kind.getMethod("getTransactionId").invoke(command) instanceof Xid;
     }
 
     /** Adds the tenant's prefix to the client ID, because Artemis keeps all client IDs in one namespace. */

@@ -15,6 +15,7 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
@@ -43,8 +44,8 @@ public final class OpenWireBranches {
 
     private OpenWireBranches() {}
 
-    /** Returns an interceptor for incoming commands, or empty if OpenWire is not installed. */
-    public static Optional<BaseInterceptor<?>> interceptor(XaBranchTracker tracker) {
+    /** Returns an interceptor for incoming commands, or empty if OpenWire is not installed. It must follow the one that identifies the caller. */
+    public static Optional<BaseInterceptor<?>> interceptor(ActiveMQServer server) {
         return OpenWire.interceptor((command, connection) -> {
             var kind = command.getClass().getSimpleName();
             if ((kind.equals("TransactionInfo") || kind.equals("MessageAck"))
@@ -58,9 +59,9 @@ public final class OpenWireBranches {
                     state.get().onTransaction(command, xid);
                 } else {
                     var ack = new OpenWireAck(command, connection);
-                    var branch = tracker.find(new XidImpl(xid));
-                    if (ack.isStandard() && branch.isPresent()) {
-                        state.get().onAck(ack, branch.get().transaction());
+                    var branch = ((SessionResourceManager) server.getResourceManager()).peek(new XidImpl(xid));
+                    if (ack.isStandard() && branch != null) {
+                        state.get().onAck(ack, branch);
                     }
                 }
             }

@@ -31,8 +31,8 @@ final class ClientPriorityTest {
     private final String name = "priority-" + UUID.randomUUID();
 
     /**
-     * In a script, "+4a" sends a message with priority 4, and "4a" receives it. A "fifo" client does not reorder, and a "range"
-     * client does not acknowledge the messages of a transaction individually.
+     * In a script, "+4a" sends a message with priority 4, "4a" receives it, and "!4a" receives its dead letter.
+     * A "fifo" client does not reorder, and a "range" client does not acknowledge the messages of a transaction individually.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -41,15 +41,15 @@ final class ClientPriorityTest {
             client      | +4a +4b +4c 4a +9a 9a 4b ack                  | 4c
             client      | +4a +4b 4a +6a +9a 9a 6a ack                  | 9a 4b
             client      | +4a +4b 4a +6a +9a +4c 9a 6a ack 4b ack       | 4c
-            client      | +4a +4b 4a +9a 9a poison                      | 4b
-            client      | +4a +4b 4a +6a 6a +9a 9a poison 4b ack        | 6a
+            client      | +4a +4b 4a +9a 9a poison !4a !9a              | 4b
+            client      | +4a +4b 4a +6a 6a +9a 9a poison !4a !9a 4b ack | 6a
             client fifo | +4a +4b +9a +9b 4a 4b 9a ack                  | 9b
             client fifo | +4a +4b +6a +9a +4c 4a 4b 6a ack 9a ack       | 4c
             local fifo  | +4a +4b +6a +9a 4a 4b 6a commit               | 9a
             optimized   | +4a +4b 4a +9a 9a                             | 4b
             dups        | +4a +4b 4a +9a 9a +4c +4d 4b +9b +9c 9b       | 9c 4c 4d
             local       | +4a +4b 4a +9a 9a commit                      | 4b
-            local fifo  | +4a +4b +6a +9a 4a 4b 6a rollback             | 9a
+            local fifo  | +4a +4b +6a +9a 4a 4b 6a rollback !4a !4b !6a | 9a
             local range | +4a +4b 4a +9a 9a commit                      | 4b
             xa          | +4a +4b +9a +4c start 9a 4a end               | 4b 4c
             xa range    | +4a +4b +9a +4c start 9a 4a end               | 4b 4c
@@ -89,7 +89,7 @@ final class ClientPriorityTest {
                 + "&jms.optimizeAcknowledgeTimeOut=0&jms.prefetchPolicy.all=8"
                 + "&jms.redeliveryPolicy.maximumRedeliveries=0&jms.redeliveryPolicy.preDispatchCheck=false";
         return mode.startsWith("xa")
-                ? ClassicClient.xaAt(url + "&jms.xaAckMode=1").createXAConnection(login.secretId(), login.secretKey())
+                ? ClassicClient.xaAt(url + "&jms.xaAckMode=2").createXAConnection(login.secretId(), login.secretKey())
                 : ClassicClient.at(url).createConnection(login.secretId(), login.secretKey());
     }
 
@@ -101,8 +101,10 @@ final class ClientPriorityTest {
     }
 
     private void send(String mode, Session session, String text) throws JMSException {
+        var message = session.createTextMessage(text);
+        message.setJMSType(name + text);
         session.createProducer(mode.equals("dups") ? session.createTopic(name) : session.createQueue(name))
-                .send(session.createTextMessage(text), DeliveryMode.PERSISTENT, text.charAt(0) - '0', 0);
+                .send(message, DeliveryMode.PERSISTENT, text.charAt(0) - '0', 0);
     }
 
     private void run(String mode, String script, Session session, Session sending) throws Exception {
@@ -117,6 +119,13 @@ final class ClientPriorityTest {
         var xid = new XidImpl(new byte[] {1}, 1, name.getBytes(UTF_8));
         TextMessage last = null;
         for (var step : script.split(" ", -1)) {
+            if (step.startsWith("!")) {
+                try (var dead = sending.createConsumer(
+                        sending.createQueue("DLQ"), "JMSType = '" + name + step.substring(1) + "'")) {
+                    assertThat(((TextMessage) dead.receive(30_000)).getText()).isEqualTo(step.substring(1));
+                }
+                continue;
+            }
             switch (step.startsWith("+") ? "send" : step) {
                 case "send" -> {
                     var before = (int) prefetched.invoke(classic);

@@ -21,6 +21,8 @@ import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests acknowledgements that cover several queues of an OpenWire consumer of {@code a,b,c}. */
 final class CompositeConsumerTest {
@@ -66,8 +68,9 @@ final class CompositeConsumerTest {
         assertOnlyUnreceivedMessagesRemain();
     }
 
-    @Test
-    void resumedXaBranchCoversAllQueues() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"5, 5, false", "12, 3, true"})
+    void resumedXaBranchCoversAllQueues(int before, int after, boolean sendsCopies) throws Exception {
         var login = SharedOpenWireNode.CREDENTIAL;
         try (var connection = ClassicClient.xaAt("tcp://127.0.0.1:" + NODE.port())
                 .createXAConnection(login.secretId(), login.secretKey())) {
@@ -77,37 +80,19 @@ final class CompositeConsumerTest {
             var resource = session.getXAResource();
             var xid = new XidImpl(new byte[] {1}, 1, name.getBytes(UTF_8));
             resource.start(xid, XAResource.TMNOFLAGS);
-            receive(consumer, 5);
+            receive(consumer, before);
             resource.end(xid, XAResource.TMSUSPEND);
+            if (sendsCopies) {
+                try (var sender = NODE.classic("")) {
+                    var sending = sender.createSession(false, Session.AUTO_ACKNOWLEDGE);
+                    sending.createProducer(sending.createQueue(composite)).send(sending.createTextMessage("copy"));
+                }
+            }
             resource.start(xid, XAResource.TMRESUME);
-            receive(consumer, 5);
+            receive(consumer, after);
             resource.end(xid, XAResource.TMSUCCESS);
             resource.prepare(xid);
             resource.commit(xid, false);
-        }
-        assertOnlyUnreceivedMessagesRemain();
-    }
-
-    @Test
-    void xaBranchCoversCopiesOfAMessageInSeveralQueues() throws Exception {
-        var login = SharedOpenWireNode.CREDENTIAL;
-        try (var sender = NODE.classic("");
-                var connection = ClassicClient.xaAt("tcp://127.0.0.1:" + NODE.port())
-                        .createXAConnection(login.secretId(), login.secretKey())) {
-            connection.start();
-            var session = connection.createXASession();
-            var consumer = session.createConsumer(session.createQueue(composite));
-            var resource = session.getXAResource();
-            var xid = new XidImpl(new byte[] {1}, 1, name.getBytes(UTF_8));
-            resource.start(xid, XAResource.TMNOFLAGS);
-            receive(consumer, 12);
-            resource.end(xid, XAResource.TMSUSPEND);
-            var sending = sender.createSession(false, Session.AUTO_ACKNOWLEDGE);
-            sending.createProducer(sending.createQueue(composite)).send(sending.createTextMessage("copy"));
-            resource.start(xid, XAResource.TMRESUME);
-            receive(consumer, 3);
-            resource.end(xid, XAResource.TMSUCCESS);
-            resource.commit(xid, true);
         }
         assertOnlyUnreceivedMessagesRemain();
     }

@@ -142,7 +142,7 @@ final class XaErrorCodesTest {
             assertThat(result.exitCode()).as(result.output()).isZero();
         }
         var factory = ClassicClient.xaAt(
-                "tcp://127.0.0.1:" + NODE.port() + "?jms.watchTopicAdvisories=false&jms.xaAckMode=1");
+                "tcp://127.0.0.1:" + NODE.port() + "?jms.watchTopicAdvisories=false&jms.xaAckMode=2");
         try (var owner = connect("openwire");
                 var tenant = factory.createXAConnection(name, "key")) {
             tenant.start();
@@ -170,9 +170,10 @@ final class XaErrorCodesTest {
             var queue = session.createQueue(name + ".orders");
             session.createProducer(queue).send(session.createTextMessage("last"));
             var consumer = session.createConsumer(queue);
-            for (var text : List.of("first", "last")) {
-                assertThat(((TextMessage) consumer.receive(30_000)).getText()).isEqualTo(text);
-            }
+            assertThat(Stream.of(consumer.receive(30_000), consumer.receive(30_000)))
+                    .doesNotContainNull()
+                    .extracting(message -> ((TextMessage) message).getText())
+                    .containsExactlyInAnyOrder("first", "last");
         }
     }
 

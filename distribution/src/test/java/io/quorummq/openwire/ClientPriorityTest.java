@@ -32,7 +32,7 @@ final class ClientPriorityTest {
 
     /**
      * In a script, "+4a" sends a message with priority 4, "4a" receives it, and "!4a" receives its dead letter.
-     * A "fifo" client does not reorder, and a "range" client does not acknowledge the messages of a transaction individually.
+     * A "fifo" client does not reorder, and a "range" client acknowledges the messages of a transaction together, as version 5.10 does.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -51,6 +51,7 @@ final class ClientPriorityTest {
             local       | +4a +4b 4a +9a 9a commit                      | 4b
             local fifo  | +4a +4b +6a +9a 4a 4b 6a rollback !4a !4b !6a | 9a
             local range | +4a +4b 4a +9a 9a commit                      | 4b
+            local range | +4a +4b 4a +6a +9a 9a 6a commit               | 9a 4b
             xa          | +4a +4b +9a +4c start 9a 4a end               | 4b 4c
             xa range    | +4a +4b +9a +4c start 9a 4a end               | 4b 4c
             """)
@@ -85,6 +86,7 @@ final class ClientPriorityTest {
     private static Connection connect(String mode) throws JMSException {
         var login = SharedOpenWireNode.CREDENTIAL;
         var url = "tcp://127.0.0.1:" + NODE.port() + "?jms.messagePrioritySupported=" + !mode.endsWith("fifo")
+                + (mode.endsWith("range") ? "&wireFormat.version=10" : "")
                 + "&jms.optimizeAcknowledge=" + mode.equals("optimized")
                 + "&jms.optimizeAcknowledgeTimeOut=0&jms.prefetchPolicy.all=8"
                 + "&jms.redeliveryPolicy.maximumRedeliveries=0&jms.redeliveryPolicy.preDispatchCheck=false";

@@ -29,6 +29,7 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
     /** Artemis ignores this type of acknowledgement. */
     private static final byte REDELIVERED = 3;
 
+    private static final int REORDERING_VERSION_MAX = 10;
     private static final AtomicLong DELIVERIES = new AtomicLong();
 
     /** Returns an interceptor that splits the ranges that Artemis would misapply, or empty if OpenWire is not installed. */
@@ -93,8 +94,13 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
             return false;
         }
         var span = range.inDeliveryOrder().size();
-        return (span > 0 && span <= count())
+        return (span > 0 && span <= count() && (span < count() || keepsOrderInTransactions()))
                 || range.received(count(), 0).messages().size() == count();
+    }
+
+    /** Versions 5.8 to 5.10 of the library reorder by default. Later ones use no ranges in a transaction if they reorder. */
+    private boolean keepsOrderInTransactions() throws ReflectiveOperationException {
+        return (int) call(call(connection, "wireFormat"), "getVersion") > REORDERING_VERSION_MAX;
     }
 
     public void ignore() throws ReflectiveOperationException {
@@ -193,9 +199,8 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
                     range.held().forEach(delivery -> delivery.mayBeRejected = true);
                 }
             }
-        } else if (messages.size() != count()) {
-            // A commit cannot wait for later ranges. Current clients do not use ranges in a transaction if they
-            // reorder.
+        } else if (messages.size() != count() || !keepsOrderInTransactions()) {
+            // A commit cannot wait for later ranges.
             messages = range.received(count(), 0).messages();
         }
         if (consumers.size() > 1 || !messages.equals(range.inDeliveryOrder())) {

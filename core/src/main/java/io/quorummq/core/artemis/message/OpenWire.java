@@ -67,6 +67,11 @@ public final class OpenWire {
         }
     }
 
+    /** Calls a method without parameters, because this module does not depend on the OpenWire classes. */
+    public static Object call(Object target, String method) throws ReflectiveOperationException {
+        return target.getClass().getMethod(method).invoke(target);
+    }
+
     /** Sees each command, and returns whether Artemis is to process it. */
     public interface CommandInterceptor {
         boolean intercept(Object command, RemotingConnection connection) throws ReflectiveOperationException;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message;
 
+import static io.quorummq.core.artemis.message.OpenWire.call;
+
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
 import io.quorummq.core.artemis.message.OpenWireRange.Delivery;
 import java.util.ArrayList;
@@ -231,10 +233,6 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
 
     private static Object destination(ServerConsumer consumer) throws ReflectiveOperationException {
         return call(consumer.getProtocolData(), "getOpenwireDestination");
-    }
-
-    private static Object call(Object target, String getter) throws ReflectiveOperationException {
-        return target.getClass().getMethod(getter).invoke(target);
     }
 
     private void set(String property, Object value) throws ReflectiveOperationException {

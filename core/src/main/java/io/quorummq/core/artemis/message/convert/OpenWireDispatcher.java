@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import static io.quorummq.core.artemis.message.OpenWire.call;
+
 import io.netty.util.AttributeKey;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.io.ByteArrayOutputStream;
@@ -160,9 +162,5 @@ public final class OpenWireDispatcher {
                 .getMethod("marshal", Object.class, DataOutput.class)
                 .invoke(format, command, new DataOutputStream(frame));
         return frame.toByteArray();
-    }
-
-    private static Object call(Object target, String method) throws ReflectiveOperationException {
-        return target.getClass().getMethod(method).invoke(target);
     }
 }

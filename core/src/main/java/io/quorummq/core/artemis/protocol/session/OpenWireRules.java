@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import static io.quorummq.core.artemis.message.OpenWire.call;
+
 import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import java.util.Optional;
@@ -66,9 +68,5 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
     @Override
     public boolean ownsTemporaryQueue(SimpleString name) throws ReflectiveOperationException {
         return name.toString().startsWith(call(call(connection, "getContext"), "getConnectionId") + ":");
-    }
-
-    static Object call(Object target, String getter) throws ReflectiveOperationException {
-        return target.getClass().getMethod(getter).invoke(target);
     }
 }

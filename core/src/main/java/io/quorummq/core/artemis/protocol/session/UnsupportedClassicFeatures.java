@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import static io.quorummq.core.artemis.message.OpenWire.call;
+
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.time.Duration;
@@ -33,11 +35,11 @@ public final class UnsupportedClassicFeatures {
     }
 
     private void inspect(Object consumer, RemotingConnection connection) throws ReflectiveOperationException {
-        var destination = OpenWireRules.call(consumer, "getDestination");
+        var destination = call(consumer, "getDestination");
         if (destination == null) {
             return;
         }
-        var parts = OpenWireRules.call(destination, "getCompositeDestinations") instanceof Object[] all
+        var parts = call(destination, "getCompositeDestinations") instanceof Object[] all
                 ? all
                 : new Object[] {destination};
         for (var part : parts) {
@@ -55,8 +57,8 @@ public final class UnsupportedClassicFeatures {
 
     private static boolean uses(Feature feature, Object consumer, Object destination)
             throws ReflectiveOperationException {
-        var name = String.valueOf(OpenWireRules.call(destination, "getPhysicalName"));
-        var isQueue = (boolean) OpenWireRules.call(destination, "isQueue");
+        var name = String.valueOf(call(destination, "getPhysicalName"));
+        var isQueue = (boolean) call(destination, "isQueue");
         return switch (feature) {
             case WILDCARD_QUEUE ->
                 isQueue && (name.contains(">") || name.contains("*")) && !name.contains(".VirtualTopic.");
@@ -64,8 +66,8 @@ public final class UnsupportedClassicFeatures {
                 !isQueue
                         && name.startsWith(OpenWire.ADVISORY_PREFIX)
                         && !COMPLETE_ADVISORIES.matcher(name).matches();
-            case RETROACTIVE -> !isQueue && (boolean) OpenWireRules.call(consumer, "isRetroactive");
-            case PENDING_LIMIT -> !isQueue && (int) OpenWireRules.call(consumer, "getMaximumPendingMessageLimit") > 0;
+            case RETROACTIVE -> !isQueue && (boolean) call(consumer, "isRetroactive");
+            case PENDING_LIMIT -> !isQueue && (int) call(consumer, "getMaximumPendingMessageLimit") > 0;
         };
     }
 

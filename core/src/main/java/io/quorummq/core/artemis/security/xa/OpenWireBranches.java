@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security.xa;
 
+import static io.quorummq.core.artemis.message.OpenWire.call;
+
 import io.netty.util.AttributeKey;
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.OpenWireAck;
@@ -113,10 +115,6 @@ public final class OpenWireBranches {
         ack.ignore();
         branch.markAsRollbackOnly(new ActiveMQIllegalStateException("The acknowledgement of messages " + first + " to "
                 + last + " includes messages of another transaction. If this error repeats, recreate the consumer."));
-    }
-
-    private static Object call(Object target, String getter) throws ReflectiveOperationException {
-        return target.getClass().getMethod(getter).invoke(target);
     }
 
     /** @param isOutcomeMissed whether the consumer may not learn the outcome; a BEGIN does not name its session */

@@ -126,7 +126,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     private final QueueLookup lookup;
     private final DeadLetters deadLetters;
     private final MessageRouter router;
-    private final AutoDeleteGuard autoDeletion = new AutoDeleteGuard();
+    private final AutoDeleteGuard autoDeletion = new AutoDeleteGuard(this);
     private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
     private final AbandonedTemporaryAddresses abandonedAddresses = new AbandonedTemporaryAddresses(this);
     private final DeliveryAttemptTracker attempts = new DeliveryAttemptTracker(

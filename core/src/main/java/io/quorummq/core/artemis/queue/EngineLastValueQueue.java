@@ -310,6 +310,11 @@ final class EngineLastValueQueue extends LastValueQueue
     }
 
     @Override
+    public boolean hasAutoDeleteSetting() {
+        return super.isAutoDelete();
+    }
+
+    @Override
     public boolean isAutoDelete() {
         return !isPausedByOperator && !isPausedByEngine && super.isAutoDelete();
     }

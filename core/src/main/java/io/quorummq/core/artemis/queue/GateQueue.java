@@ -64,7 +64,6 @@ public final class GateQueue extends ScheduledMessagesQueue
         implements TraceableQueue,
                 DeadLetterSource,
                 ReadAheadOverhead,
-                PausableQueue,
                 QuarantiningQueue,
                 DeliveryPermit.Source,
                 BalancedQueue {

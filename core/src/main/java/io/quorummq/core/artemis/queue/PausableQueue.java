@@ -8,4 +8,7 @@ package io.quorummq.core.artemis.queue;
 public interface PausableQueue {
     /** Changes the state in memory. Deliveries start again only when the queue is also resumed. */
     void setPausedByOperator(boolean isPaused);
+
+    /** Returns the setting itself, whereas {@code isAutoDelete} is false while a pause or a count suspends the deletion. */
+    boolean hasAutoDeleteSetting();
 }

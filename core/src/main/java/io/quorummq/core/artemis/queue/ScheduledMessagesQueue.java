@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Implements Artemis' management of scheduled messages for a {@link GateQueue}, whose delayed messages are in its gate or in
  * delay buckets instead of Artemis' scheduler.
  */
-abstract class ScheduledMessagesQueue extends QueueImpl {
+abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledMessagesQueue.class);
 
     private final ActiveMQServer server;
@@ -66,6 +66,11 @@ abstract class ScheduledMessagesQueue extends QueueImpl {
     abstract DueMessages due();
 
     abstract MoveGuard moves();
+
+    @Override
+    public boolean hasAutoDeleteSetting() {
+        return super.isAutoDelete();
+    }
 
     /** Artemis deletes empty queues when it starts, which is before their messages in buckets are counted. */
     @Override

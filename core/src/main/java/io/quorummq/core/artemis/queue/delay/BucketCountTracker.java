@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks which delay buckets (internal queues of delayed messages) need their messages counted: all of them after a
  * start, and later those for which the in-memory index disagrees with Artemis' counter. Not thread-safe, except for
- * {@link #areComplete}.
+ * {@link #areComplete} and {@link #areFinal}.
  */
 final class BucketCountTracker {
     private static final Logger LOG = LoggerFactory.getLogger(BucketCountTracker.class);
@@ -35,6 +36,9 @@ final class BucketCountTracker {
     private final Deque<BucketQueue> uncounted = new ArrayDeque<>();
     private final Set<Bucket> toCount = new HashSet<>();
     private final Map<Bucket, Long> doubtful = new HashMap<>();
+    /** The buckets whose count may lack the messages of a transaction that the previous leader prepared. */
+    private final Set<BucketQueue> unverified = ConcurrentHashMap.newKeySet();
+
     private BooleanSupplier arePrepared = () -> false;
     private long lastPatrol = System.nanoTime();
     private long hurriedUntil = System.nanoTime();
@@ -55,6 +59,9 @@ final class BucketCountTracker {
         this.arePrepared = arePrepared;
         checkOftenWhilePrepared(System.nanoTime());
         uncounted.addAll(filled);
+        if (arePrepared.getAsBoolean()) {
+            unverified.addAll(filled);
+        }
     }
 
     private void checkOftenWhilePrepared(long now) {
@@ -66,6 +73,11 @@ final class BucketCountTracker {
     /** Returns whether all buckets have been counted. */
     boolean areComplete() {
         return complete;
+    }
+
+    /** Returns whether the counts are complete, and include the outcome of the previous leader's prepared transactions. */
+    boolean areFinal() {
+        return complete && unverified.isEmpty();
     }
 
     boolean isUncounted(Bucket bucket) {
@@ -111,6 +123,7 @@ final class BucketCountTracker {
         }
         lastPatrol = now;
         checkOftenWhilePrepared(now);
+        unverified.retainAll(buckets.all());
         for (var queue : buckets.all()) {
             compare(queue, isBusy.test(queue.bucket()));
         }
@@ -118,6 +131,8 @@ final class BucketCountTracker {
 
     private void compare(BucketQueue queue, boolean isBusy) {
         var bucket = queue.bucket();
+        var isSettled = !arePrepared.getAsBoolean()
+                && queue.getPagingStore().getCursorProvider().isRebuildDone();
         // Use the page counter, because Artemis reports no messages for a queue that was empty when it was loaded.
         var there = queue.getPageSubscription().getCounter().getValue();
         var isQuiet = !isBusy && !queue.getPageSubscription().isCounterPending();
@@ -125,6 +140,9 @@ final class BucketCountTracker {
             recount(queue);
         } else if (!isQuiet || there == index.messages(bucket)) {
             doubtful.remove(bucket);
+            if (isQuiet && isSettled) {
+                unverified.remove(queue);
+            }
         } else if (Long.valueOf(there).equals(doubtful.put(bucket, there))) {
             LOG.info(
                     "Recounting delay bucket {}: it holds {} messages, but the index has {} (the in-memory index of delayed messages)",

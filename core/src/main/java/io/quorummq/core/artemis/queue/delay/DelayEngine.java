@@ -12,12 +12,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
 
 /**
  * Holds delayed messages of all protocols until they are due. Messages that are due soon are kept in memory, and the
@@ -65,14 +70,35 @@ public final class DelayEngine implements SendStep.Provider {
     @Override
     public void start() {
         try {
-            var transactions = server.getResourceManager();
-            var prepared = List.copyOf(transactions.getPreparedTransactions());
-            scheduler.start(
-                    buckets.open(), () -> prepared.stream().anyMatch(xid -> transactions.getTransaction(xid) != null));
+            scheduler.start(buckets.open(), watchPrepared());
         } catch (Exception e) {
             throw new IllegalStateException(
                     "failed to open the buckets of delayed messages; the broker cannot start on this node", e);
         }
+    }
+
+    /** Tells whether a transaction that the previous leader prepared may still add messages to a bucket. */
+    private BooleanSupplier watchPrepared() {
+        var transactions = server.getResourceManager();
+        var open = new AtomicInteger();
+        for (var xid : transactions.getPreparedTransactions()) {
+            var tx = transactions.getTransaction(xid);
+            if (tx != null && tx.getProperty(TransactionPropertyIndexes.PAGE_TRANSACTION) != null) {
+                open.incrementAndGet();
+                tx.addOperation(new TransactionOperationAbstract() {
+                    @Override
+                    public void afterCommit(Transaction committed) {
+                        open.decrementAndGet();
+                    }
+
+                    @Override
+                    public void afterRollback(Transaction rolledBack) {
+                        open.decrementAndGet();
+                    }
+                });
+            }
+        }
+        return () -> open.get() > 0;
     }
 
     /** Returns the meter that counts delivered messages and how late they were. */
@@ -123,7 +149,7 @@ public final class DelayEngine implements SendStep.Provider {
 
     /** Returns whether some buckets have yet to be counted. It can be called before the start. */
     public boolean hasUncountedBuckets() {
-        return !hasCounted() && buckets.exist();
+        return !scheduler.hasFinalCounts() && buckets.exist();
     }
 
     /** Estimates the stored size of a queue's messages from the average size in its buckets, which other queues share. */

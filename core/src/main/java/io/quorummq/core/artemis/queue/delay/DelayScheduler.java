@@ -108,6 +108,10 @@ final class DelayScheduler implements AutoCloseable {
         schedule(0);
     }
 
+    boolean hasFinalCounts() {
+        return counts.areFinal();
+    }
+
     /** Returns whether all buckets have been counted. */
     boolean hasCounted() {
         return counts.areComplete();

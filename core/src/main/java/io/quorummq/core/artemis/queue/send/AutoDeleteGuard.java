@@ -3,16 +3,19 @@ package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.PausableQueue;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.WeakHashMap;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
@@ -32,89 +35,121 @@ import org.slf4j.LoggerFactory;
 public final class AutoDeleteGuard implements SendStep {
     private static final Logger LOG = LoggerFactory.getLogger(AutoDeleteGuard.class);
 
-    private static final long ALL_QUEUES = -1;
+    private final ActiveMQServer server;
 
-    /** The IDs of the unfinished transactions that have sent to each queue, by queue ID. */
-    private final Map<Long, Set<Long>> senders = new HashMap<>();
+    /** The queues of each unfinished transaction. The keys are weak, because Artemis abandons some after a failure. */
+    private final Map<Transaction, Set<Queue>> targets = new WeakHashMap<>();
 
-    private final Set<Long> deleting = new HashSet<>();
+    private final Set<Queue> deleting = newQueueSet();
 
-    /** False during the scan at the start, which deletes queues without marking them first. */
-    private boolean hasRemovedMark;
+    public AutoDeleteGuard(ActiveMQServer server) {
+        this.server = server;
+    }
+
+    /** A queue equals a deleted one of the same name. */
+    private static Set<Queue> newQueueSet() {
+        return Collections.newSetFromMap(new IdentityHashMap<>(2));
+    }
 
     /** Protects the queues of the prepared transactions. Must be called after they are loaded, before the first scan. */
     public void load(ResourceManager resources) {
+        Set<Queue> all = null;
         for (var xid : resources.getPreparedTransactions()) {
             var tx = resources.getTransaction(xid);
-            tx.getAllOperations().stream()
-                    .map(TransactionOperation::getRelatedMessageReferences)
-                    .filter(Objects::nonNull)
-                    .flatMap(List::stream)
-                    .forEach(ref -> protect(ref.getQueue(), tx));
-            // A loaded transaction does not know the queues of its paged and delayed messages.
-            if (tx.getProperty(TransactionPropertyIndexes.PAGE_TRANSACTION) != null && addSender(ALL_QUEUES, tx)) {
-                tx.addOperation(new Release(null));
+            if (tx.getProperty(TransactionPropertyIndexes.PAGE_TRANSACTION) == null) {
+                tx.getAllOperations().stream()
+                        .map(TransactionOperation::getRelatedMessageReferences)
+                        .filter(Objects::nonNull)
+                        .flatMap(List::stream)
+                        .forEach(ref -> protect(ref.getQueue(), tx));
+            } else {
+                // A loaded transaction does not know the queues of its paged and delayed messages.
+                all = all == null ? allAtRisk() : all;
+                synchronized (this) {
+                    targets.put(tx, all);
+                }
+                tx.addOperation(new Release());
             }
         }
+    }
+
+    private Set<Queue> allAtRisk() {
+        var queues = newQueueSet();
+        server.getPostOffice().getAllBindings().forEach(binding -> {
+            if (binding.getBindable() instanceof Queue queue && isDeletedIfEmpty(queue)) {
+                queues.add(queue);
+            }
+        });
+        return queues;
     }
 
     /** Protects the queues of the message. If a deletion has begun, it skips a subscription, and fails for another queue. */
     @Override
     public void beforeStore(Message message, RoutingContext context) throws SendRejectedException {
         var tx = context.getTransaction();
-        for (var queue : MessageRouter.queuesOf(context)) {
-            if (isAtRisk(queue, tx) && !protect(queue, tx)) {
-                if (queue.getRoutingType() == RoutingType.ANYCAST) {
-                    throw new SendRejectedException(
-                            "queue " + queue.getName() + " is being deleted",
-                            ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
-                }
-                var others = MessageRouter.queuesOf(context);
-                others.remove(queue);
-                context.clear().setReusable(false);
-                others.forEach(other -> context.addQueue(other.getAddress(), other));
+        for (var listed : context.getContexListing().values()) {
+            if (!protectAll(listed.getDurableQueues(), tx) || !protectAll(listed.getNonDurableQueues(), tx)) {
+                leaveOutDeleted(context);
+                return;
             }
         }
     }
 
-    /** An XA branch can outlast whatever suspends the automatic deletion now, such as a pause. */
-    private static boolean isAtRisk(Queue queue, @Nullable Transaction tx) {
-        var mayBeDeleted = tx == null ? queue.isSwept() : tx.getXid() != null || queue.isAutoDelete();
-        return mayBeDeleted && isDeletedOnlyIfEmpty(queue);
+    private boolean protectAll(List<Queue> queues, @Nullable Transaction tx) {
+        for (var i = 0; i < queues.size(); i++) {
+            if (!protect(queues.get(i), tx)) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    private static boolean isDeletedOnlyIfEmpty(Queue queue) {
-        return queue.getAutoDeleteMessageCount() == 0;
+    private void leaveOutDeleted(RoutingContext context) throws SendRejectedException {
+        var queues = MessageRouter.queuesOf(context);
+        context.clear().setReusable(false);
+        for (var queue : queues) {
+            if (protect(queue, context.getTransaction())) {
+                context.addQueue(queue.getAddress(), queue);
+            } else if (queue.getRoutingType() == RoutingType.ANYCAST) {
+                throw new SendRejectedException(
+                        "queue " + queue.getName() + " is being deleted", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
+            }
+        }
+    }
+
+    /** A transaction can outlast whatever suspends the automatic deletion now, so only the settings count. */
+    private static boolean isDeletedIfEmpty(Queue queue) {
+        return (queue instanceof PausableQueue pausable ? pausable.hasAutoDeleteSetting() : queue.isAutoDelete())
+                && queue.getAutoDeleteMessageCount() == 0;
     }
 
     /** Returns false if it is too late. */
     private boolean protect(Queue queue, @Nullable Transaction tx) {
+        if ((tx == null && !queue.isSwept()) || !isDeletedIfEmpty(queue)) {
+            return true;
+        }
         synchronized (this) {
-            if (deleting.contains(queue.getID())
-                    || (queue.isSwept() && queue instanceof GateQueue gate && gate.isClosed())) {
+            if (deleting.contains(queue) || (queue.isSwept() && queue instanceof GateQueue gate && gate.isClosed())) {
                 return false;
             }
-            removeMark(queue);
-            if (tx == null || !addSender(queue.getID(), tx)) {
+            queue.setSwept(false);
+            if (tx == null) {
+                return true;
+            }
+            var isKnown = targets.containsKey(tx);
+            targets.computeIfAbsent(tx, first -> newQueueSet()).add(queue);
+            if (isKnown) {
                 return true;
             }
         }
-        tx.addOperation(new Release(queue));
+        // A transaction holds its own lock while it calls its operations.
+        tx.addOperation(new Release());
         return true;
-    }
-
-    private synchronized boolean addSender(long queue, Transaction tx) {
-        return senders.computeIfAbsent(queue, first -> new HashSet<>()).add(tx.getID());
-    }
-
-    private void removeMark(Queue queue) {
-        hasRemovedMark |= queue.isSwept();
-        queue.setSwept(false);
     }
 
     /** Runs the automatic deletion of a queue, unless messages are on their way to it. */
     public void delete(Queue queue, RunnableEx deletion) throws Exception {
-        if (isDeletedOnlyIfEmpty(queue) && !beginDeletion(queue)) {
+        if (isDeletedIfEmpty(queue) && !beginDeletion(queue)) {
             LOG.info(
                     "Queue {} is not removed, because an unfinished send or transaction may add messages to it",
                     queue.getName());
@@ -124,35 +159,28 @@ public final class AutoDeleteGuard implements SendStep {
             deletion.run();
         } finally {
             synchronized (this) {
-                deleting.remove(queue.getID());
+                deleting.remove(queue);
             }
         }
     }
 
-    private synchronized boolean beginDeletion(Queue queue) {
-        return !senders.containsKey(ALL_QUEUES)
-                && !senders.containsKey(queue.getID())
-                && (queue.isSwept() || !hasRemovedMark)
-                && deleting.add(queue.getID());
+    private boolean beginDeletion(Queue queue) {
+        // The scan at the start deletes queues without marking them first.
+        var isStarting = !server.isActive();
+        synchronized (this) {
+            return (isStarting || queue.isSwept())
+                    && targets.values().stream().noneMatch(queues -> queues.contains(queue))
+                    && deleting.add(queue);
+        }
     }
 
-    /** Ends the protection of one queue, or of all. Without the mark, the messages have a scan period to be counted. */
+    /** Ends the protection by a transaction. Without the mark, its messages have a scan period to be counted. */
     private final class Release extends TransactionOperationAbstract {
-        private final @Nullable Queue queue;
-
-        Release(@Nullable Queue queue) {
-            this.queue = queue;
-        }
-
         @Override
         public void afterCommit(Transaction tx) {
             synchronized (AutoDeleteGuard.this) {
-                if (queue != null) {
-                    removeMark(queue);
-                }
-                senders.computeIfPresent(
-                        queue == null ? ALL_QUEUES : queue.getID(),
-                        (same, open) -> open.remove(tx.getID()) && open.isEmpty() ? null : open);
+                targets.getOrDefault(tx, Set.of()).forEach(queue -> queue.setSwept(false));
+                targets.remove(tx);
             }
         }
 

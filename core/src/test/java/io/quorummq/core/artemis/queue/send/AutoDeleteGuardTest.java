@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that the automatic deletion of an empty queue loses no message that is on its way there. */
 class AutoDeleteGuardTest {
     private static final String IDLE = "idle";
+    private static final XidImpl XID = new XidImpl(new byte[] {1}, 1, new byte[] {1});
 
     private TestEngine engine;
 
@@ -73,39 +75,78 @@ class AutoDeleteGuardTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void queueOutlastsAPreparedSendAndARestart(boolean isPaging) throws Exception {
-        var xid = new XidImpl(new byte[] {1}, 1, new byte[] {1});
         if (isPaging) {
             engine.gate(IDLE).getPagingStore().startPaging();
         }
-        try (var connection = engine.xa()) {
-            var session = connection.createXASession();
-            session.getXAResource().start(xid, XAResource.TMNOFLAGS);
-            session.createProducer(session.createQueue(IDLE)).send(session.createTextMessage("prepared"));
-            session.getXAResource().end(xid, XAResource.TMSUCCESS);
-            session.getXAResource().prepare(xid);
-        }
+        prepareSend(Duration.ZERO);
 
         assertThat(scanTwice(IDLE)).isFalse();
         engine.restart();
         assertThat(scanTwice(IDLE)).isFalse();
 
-        try (var connection = engine.xa()) {
-            connection.createXASession().getXAResource().commit(xid, false);
-        }
+        commit();
         assertThat(receive(IDLE)).isEqualTo("prepared");
         await().until(() -> scanTwice(IDLE));
+    }
+
+    @Test
+    void queueOutlastsTheCountOfADelayedMessageThatWasPreparedBeforeARestart() throws Exception {
+        engine.sendTo("orders", "shows that the buckets are counted", Duration.ofDays(1));
+        prepareSend(Duration.ofDays(1));
+        engine.restart();
+        await().until(() -> engine.gate().getMessageCount() == 1);
+        assertThat(scanTwice(IDLE)).isFalse();
+
+        commit();
+
+        assertThat(scanTwice(IDLE)).isFalse();
+        await().until(engine.gate(IDLE)::isAutoDelete);
+        assertThat(engine.gate(IDLE).getMessageCount()).isEqualTo(1);
+    }
+
+    @Test
+    void queueOutlastsAMoveThatBeganDuringItsPause() throws Exception {
+        engine.send("moved");
+        var target = engine.gate(IDLE);
+        target.setPausedByOperator(true);
+        duringRouting(() -> {
+            target.setPausedByOperator(false);
+            scanTwice(IDLE);
+        });
+
+        assertThat(engine.gate().moveReferences(null, target.getAddress(), null))
+                .isEqualTo(1);
+
+        assertThat(receive(IDLE)).isEqualTo("moved");
+    }
+
+    @Test
+    void transactionThatAFailedMoveAbandonsDoesNotKeepTheQueue() {
+        engine.send("stays");
+        engine.server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
+            @Override
+            public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean unique)
+                    throws ActiveMQException {
+                if (message.getAddress().equals(IDLE)) {
+                    throw new ActiveMQException("rejected by a plugin");
+                }
+            }
+        });
+
+        assertThat(catchThrowable(() -> engine.gate().moveReferences(null, SimpleString.of(IDLE), null)))
+                .hasMessageContaining("rejected by a plugin");
+
+        await().until(() -> {
+            System.gc();
+            return scanTwice(IDLE);
+        });
     }
 
     @Test
     void sendCancelsADeletionThatTheScanHasDecided() throws Exception {
         var queue = engine.gate(IDLE);
         queue.setSwept(true);
-        engine.server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
-            @Override
-            public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean unique) {
-                QueueManagerImpl.performAutoDeleteQueue(engine.server(), queue);
-            }
-        });
+        duringRouting(() -> QueueManagerImpl.performAutoDeleteQueue(engine.server(), queue));
 
         engine.sendTo(IDLE, "just in time", Duration.ZERO);
 
@@ -134,6 +175,35 @@ class AutoDeleteGuardTest {
         assertThat(receive("orders")).isEqualTo("stays");
     }
 
+    private void prepareSend(Duration delay) throws Exception {
+        try (var connection = engine.xa()) {
+            var session = connection.createXASession();
+            session.getXAResource().start(XID, XAResource.TMNOFLAGS);
+            var producer = session.createProducer(session.createQueue(IDLE));
+            producer.setDeliveryDelay(delay.toMillis());
+            producer.send(session.createTextMessage("prepared"));
+            session.getXAResource().end(XID, XAResource.TMSUCCESS);
+            session.getXAResource().prepare(XID);
+        }
+    }
+
+    private void commit() throws Exception {
+        try (var connection = engine.xa()) {
+            connection.createXASession().getXAResource().commit(XID, false);
+        }
+    }
+
+    private void duringRouting(Runnable action) {
+        engine.server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
+            @Override
+            public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean unique) {
+                if (message.getAddress().equals(IDLE)) {
+                    action.run();
+                }
+            }
+        });
+    }
+
     private void createAutoDeleted(QueueConfiguration queue) throws Exception {
         engine.server().createQueue(queue.setAutoCreated(true).setAutoDelete(true));
     }
@@ -141,8 +211,10 @@ class AutoDeleteGuardTest {
     /** Does what two of Artemis' scans do with an empty queue, and returns whether it is gone. */
     private boolean scanTwice(String name) {
         var queue = engine.gate(name);
-        queue.setSwept(true);
-        QueueManagerImpl.performAutoDeleteQueue(engine.server(), queue);
+        if (queue.isAutoDelete()) {
+            queue.setSwept(true);
+            QueueManagerImpl.performAutoDeleteQueue(engine.server(), queue);
+        }
         return engine.server().locateQueue(name) == null;
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.delay.TimingWheel.Bucket;
@@ -20,8 +21,6 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
 
 /**
@@ -85,17 +84,7 @@ public final class DelayEngine implements SendStep.Provider {
             var tx = transactions.getTransaction(xid);
             if (tx != null && tx.getProperty(TransactionPropertyIndexes.PAGE_TRANSACTION) != null) {
                 open.incrementAndGet();
-                tx.addOperation(new TransactionOperationAbstract() {
-                    @Override
-                    public void afterCommit(Transaction committed) {
-                        open.decrementAndGet();
-                    }
-
-                    @Override
-                    public void afterRollback(Transaction rolledBack) {
-                        open.decrementAndGet();
-                    }
-                });
+                AfterCommit.run(server.getStorageManager(), tx, open::decrementAndGet, open::decrementAndGet);
             }
         }
         return () -> open.get() > 0;

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.PausableQueue;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -21,7 +22,6 @@ import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperation;
-import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
 import org.apache.activemq.artemis.utils.RunnableEx;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ public final class AutoDeleteGuard implements SendStep {
                 synchronized (this) {
                     targets.put(tx, all);
                 }
-                tx.addOperation(new Release());
+                releaseAtEnd(tx);
             }
         }
     }
@@ -143,7 +143,7 @@ public final class AutoDeleteGuard implements SendStep {
             }
         }
         // A transaction holds its own lock while it calls its operations.
-        tx.addOperation(new Release());
+        releaseAtEnd(tx);
         return true;
     }
 
@@ -174,19 +174,14 @@ public final class AutoDeleteGuard implements SendStep {
         }
     }
 
-    /** Ends the protection by a transaction. Without the mark, its messages have a scan period to be counted. */
-    private final class Release extends TransactionOperationAbstract {
-        @Override
-        public void afterCommit(Transaction tx) {
-            synchronized (AutoDeleteGuard.this) {
-                targets.getOrDefault(tx, Set.of()).forEach(queue -> queue.setSwept(false));
-                targets.remove(tx);
-            }
-        }
+    private void releaseAtEnd(Transaction tx) {
+        Runnable release = () -> release(tx);
+        AfterCommit.run(server.getStorageManager(), tx, release, release);
+    }
 
-        @Override
-        public void afterRollback(Transaction tx) {
-            afterCommit(tx);
-        }
+    /** Ends the protection by a transaction. Without the mark, its messages have a scan period to be counted. */
+    private synchronized void release(Transaction tx) {
+        targets.getOrDefault(tx, Set.of()).forEach(queue -> queue.setSwept(false));
+        targets.remove(tx);
     }
 }

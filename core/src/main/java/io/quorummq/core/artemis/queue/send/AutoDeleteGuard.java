@@ -83,7 +83,7 @@ public final class AutoDeleteGuard implements SendStep {
         return queues;
     }
 
-    /** Protects the queues of the message. If a deletion has begun, it skips a subscription, and fails for another queue. */
+    /** Protects the queues of the message. If a deletion has begun, it skips an unused subscription, and fails for another queue. */
     @Override
     public void beforeStore(Message message, RoutingContext context) throws SendRejectedException {
         var tx = context.getTransaction();
@@ -110,7 +110,7 @@ public final class AutoDeleteGuard implements SendStep {
         for (var queue : queues) {
             if (protect(queue, context.getTransaction())) {
                 context.addQueue(queue.getAddress(), queue);
-            } else if (queue.getRoutingType() == RoutingType.ANYCAST) {
+            } else if (queue.getRoutingType() == RoutingType.ANYCAST || queue.getConsumerCount() > 0) {
                 throw new SendRejectedException(
                         "queue " + queue.getName() + " is being deleted", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
             }

@@ -9,19 +9,23 @@ import io.quorummq.core.artemis.engine.TestEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.QueueManagerImpl;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,6 +177,36 @@ class AutoDeleteGuardTest {
 
         assertThat(isRejected).isTrue();
         assertThat(receive("orders")).isEqualTo("stays");
+    }
+
+    @Test
+    void subscriberThatAttachesDuringTheDeletionMissesNoConfirmedMessage() throws Exception {
+        createAutoDeleted(QueueConfiguration.of("late").setAddress("news").setRoutingType(RoutingType.MULTICAST));
+        try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + engine.port());
+                var sessions = locator.createSessionFactory();
+                var session = sessions.createSession(
+                        TestEngine.CREDENTIAL.secretId(),
+                        TestEngine.CREDENTIAL.secretKey(),
+                        false,
+                        true,
+                        true,
+                        false,
+                        0)) {
+            var queue = engine.server().locateQueue("late");
+            var guard = new AutoDeleteGuard(engine.server());
+            var route = new RoutingContextImpl(null);
+            route.addQueue(queue.getAddress(), queue);
+            queue.setSwept(true);
+            var failure = new AtomicReference<Throwable>();
+
+            guard.delete(queue, () -> {
+                session.createConsumer("late");
+                route.setTransaction(new TransactionImpl(engine.server().getStorageManager()));
+                failure.set(catchThrowable(() -> guard.beforeStore(session.createMessage(true), route)));
+            });
+
+            assertThat(failure.get()).hasMessageContaining("is being deleted");
+        }
     }
 
     private void prepareSend(Duration delay) throws Exception {

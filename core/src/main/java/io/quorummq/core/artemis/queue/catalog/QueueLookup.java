@@ -25,6 +25,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -154,7 +155,7 @@ public final class QueueLookup {
         if (queue.isNonDestructive()) {
             return "a non-destructive queue, which CMQ does not support";
         }
-        if (queue.isLastValue()) {
+        if (queue instanceof LastValueQueue) {
             return "a last-value queue, which CMQ does not support";
         }
         if (queue.getRoutingType() == RoutingType.MULTICAST) {

@@ -71,6 +71,17 @@ final class ProxyReference extends MessageReferenceImpl {
         return message != null ? message : super.getMessage();
     }
 
+    /** An AMQP transaction uses this as a key, and Artemis would compare the message, which changes when it is dropped. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other;
+    }
+
+    @Override
+    public int hashCode() {
+        return System.identityHashCode(this);
+    }
+
     void retain(TransitMemory transit) {
         transit.add(memory.get());
         getMessage().refUp();

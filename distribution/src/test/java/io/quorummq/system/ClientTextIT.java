@@ -87,7 +87,7 @@ final class ClientTextIT {
     private static final int PROPERTY_MAX = 60_000;
 
     /** Qpid JMS holds back a frame of ten times the real limit. */
-    private static final int SELECTOR_MAX = 10_000;
+    private static final int SELECTOR_MAX = 14_000;
 
     /** A request takes a small fraction of this, even if it has to load classes. */
     private static final Duration CPU_TIME_MAX = Duration.ofSeconds(20);

@@ -4,16 +4,52 @@ package io.quorummq.openwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import jakarta.jms.Session;
 import java.util.Collections;
 import java.util.List;
+import org.apache.activemq.artemis.api.core.BaseInterceptor;
+import org.apache.activemq.command.ActiveMQBytesMessage;
+import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that OpenWire messages that are unsafe to decode are rejected while their connection stays open. */
 final class UnsafeOpenWireMessagesTest {
     @RegisterExtension
     static final SharedOpenWireNode NODE = new SharedOpenWireNode();
+
+    /** Artemis allocates a buffer of the size that the message reports. */
+    @Test
+    @SuppressWarnings("unchecked")
+    void largeBodyIsNotAllocatedTwice() throws Exception {
+        var message = new ActiveMQBytesMessage();
+        message.setContent(new ByteSequence(new byte[1_000_000]));
+        assertThat(message.getSize()).isGreaterThan(1_000_000);
+        var guard = new UnsafeMessageInterceptor(Long.MAX_VALUE);
+
+        guard.interceptOpenWire(message);
+        ((BaseInterceptor<Object>) guard.bodyDetacher().orElseThrow()).intercept(message, null);
+
+        assertThat(message.getSize()).isLessThan(10_000);
+    }
+
+    @Test
+    @Timeout(60)
+    void largeBodiesReopenTheWindowOfTheirProducer() throws Exception {
+        try (var connection = NODE.classic("jms.useAsyncSend=true&jms.producerWindowSize=100000")) {
+            var session = connection.createSession();
+            var queue = session.createQueue("windowed-openwire");
+            var producer = session.createProducer(queue);
+            var consumer = session.createConsumer(queue);
+            for (var i = 0; i < 2; i++) {
+                producer.send(session.createTextMessage("x".repeat(600_000)));
+
+                assertThat(consumer.receive(30_000)).isNotNull();
+            }
+        }
+    }
 
     @Test
     void deeplyNestedOrTooManyValuesAreRejected() throws Exception {

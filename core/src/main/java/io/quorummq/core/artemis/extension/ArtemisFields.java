@@ -164,6 +164,9 @@ public final class ArtemisFields {
     public static final Optional<PrivateField> OPENWIRE_AUTO_READ =
             OPENWIRE_CONNECTION.map(type -> named(type, "autoRead"));
 
+    public static final Optional<PrivateField> CLASSIC_MESSAGE_SIZE =
+            optionalType("org.apache.activemq.command.Message").map(type -> named(type, "size"));
+
     public static final Optional<PrivateField> OPENWIRE_WINDOW = optionalType(
                     "org.apache.activemq.artemis.core.protocol.openwire.amq.AMQConsumer")
             .map(type -> named(type, "currentWindow"));

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.message.decode;
 
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.message.OpenWireMessageSize;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -106,8 +107,7 @@ final class OpenWireMessageValidator {
         var from = (int) offset.invoke(bytes);
         var size = (int) length.invoke(bytes);
         var body = size == array.length ? array : Arrays.copyOfRange(array, from, from + size);
-        // The message remembers its size, which the producer's flow control needs unchanged.
-        messageClass.getMethod("getSize").invoke(message);
+        OpenWireMessageSize.hide(message, body);
         messageClass.getMethod("setContent", content.getReturnType()).invoke(message, (Object) null);
         var setProperty = messageClass.getMethod("setProperty", String.class, Object.class);
         setProperty.invoke(message, OpenWire.RAW_BODY.toString(), body);

@@ -3,10 +3,12 @@ package io.quorummq.core.artemis.protocol.session;
 
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
+import io.quorummq.core.artemis.message.OpenWireMessageSize;
 import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -62,6 +64,11 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
                 && (boolean) call(command, "isExclusive")
                 && (boolean) call(call(command, "getDestination"), "isQueue");
         return isExclusive ? ExclusiveConsumers.priority((byte) requested) : requested;
+    }
+
+    @Override
+    public void beforeSend(Message message) {
+        OpenWireMessageSize.restore(message);
     }
 
     /** Artemis also creates the temporary queue to which a client replies. The client's own begin with its connection id. */

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
@@ -67,6 +68,9 @@ interface ProtocolRules {
     default int consumerPriority(int requested) throws ReflectiveOperationException {
         return requested;
     }
+
+    /** Called first for each message that the client sends. */
+    default void beforeSend(Message message) {}
 
     /** Returns whether each send in a failed transaction gets the error, in addition to the commit. */
     default boolean rejectsSendsInFailedTransaction() {

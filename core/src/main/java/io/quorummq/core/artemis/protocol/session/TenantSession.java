@@ -518,6 +518,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean noAutoCreateQueue,
             RoutingContext context)
             throws Exception {
+        protocol.beforeSend(message);
         try {
             usage.requireCounted(sender);
         } catch (LimitExceededException tooMany) {

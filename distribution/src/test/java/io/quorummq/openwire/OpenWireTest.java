@@ -351,7 +351,9 @@ final class OpenWireTest {
             assertThat(consumer.receive(MOMENT)).isNull();
 
             var dead = connection.createSession();
-            assertThat(drain(dead.createConsumer(dead.createQueue("DLQ"))))
+            // Other tests use the dead-letter queue of this node at the same time.
+            var own = "_AMQ_ORIG_QUEUE = '" + queue.getQueueName() + "'";
+            assertThat(drain(dead.createConsumer(dead.createQueue("DLQ"), own)))
                     .containsExactly("poison " + queue.getQueueName());
         }
     }

@@ -67,7 +67,6 @@ import org.apache.activemq.artemis.utils.actors.ProcessorBase;
 import org.apache.activemq.artemis.utils.collections.LinkedList;
 import org.apache.activemq.artemis.utils.collections.TypedProperties;
 import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
-import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.apache.qpid.proton.codec.CompositeReadableBuffer;
@@ -177,7 +176,6 @@ public final class ArtemisFields {
     // Messages and selectors
     public static final VarHandle CORE_PROPERTIES_POSITION = handle(CoreMessage.class, "propertiesLocation", int.class);
     public static final VarHandle CORE_PROPERTIES = handle(CoreMessage.class, "properties", TypedProperties.class);
-    public static final VarHandle AMQP_HEADER = handle(AMQPMessage.class, "header", Header.class);
     public static final VarHandle AMQP_ANNOTATIONS =
             handle(AMQPMessage.class, "messageAnnotations", MessageAnnotations.class);
     public static final VarHandle AMQP_PROPERTIES = handle(AMQPMessage.class, "properties", Properties.class);

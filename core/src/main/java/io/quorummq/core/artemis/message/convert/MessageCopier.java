@@ -11,7 +11,6 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.activemq.artemis.utils.collections.TypedProperties;
 import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
-import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +70,13 @@ public final class MessageCopier {
         var properties = AMQPMessageBrokerAccessor.getCurrentProperties(from);
         var application = AMQPMessageBrokerAccessor.getDecodedApplicationProperties(from);
         if (header != null) {
-            to.setPriority(from.getPriority()); // Artemis keeps it in a field as well.
-            ArtemisFields.AMQP_HEADER.set(to, new Header(header));
+            to.setPriority(from.getPriority()); // Creates the header, and sets Artemis' own field as well.
+            var own = AMQPMessageBrokerAccessor.getCurrentHeader(to);
+            own.setDurable(header.getDurable());
+            own.setPriority(header.getPriority());
+            own.setTtl(header.getTtl());
+            own.setFirstAcquirer(header.getFirstAcquirer());
+            own.setDeliveryCount(header.getDeliveryCount());
         }
         if (annotations != null && annotations.getValue() != null) {
             ArtemisFields.AMQP_ANNOTATIONS.set(to, new MessageAnnotations(new LinkedHashMap<>(annotations.getValue())));

@@ -9,7 +9,7 @@ import jakarta.jms.Session;
 import java.util.Collections;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
-import org.apache.activemq.command.ActiveMQBytesMessage;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,7 +24,10 @@ final class UnsafeOpenWireMessagesTest {
     @Test
     @SuppressWarnings("unchecked")
     void largeBodyIsNotAllocatedTwice() throws Exception {
-        var message = new ActiveMQBytesMessage();
+        // The class implements javax.jms, which only the run-time class path has.
+        var message = (Message) Class.forName("org.apache.activemq.command.ActiveMQBytesMessage")
+                .getConstructor()
+                .newInstance();
         message.setContent(new ByteSequence(new byte[1_000_000]));
         assertThat(message.getSize()).isGreaterThan(1_000_000);
         var guard = new UnsafeMessageInterceptor(Long.MAX_VALUE);

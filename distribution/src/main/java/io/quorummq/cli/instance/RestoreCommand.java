@@ -54,7 +54,7 @@ public final class RestoreCommand implements Runnable {
             names = "--indexes",
             paramLabel = "INDEX",
             split = ",",
-            description = "With --until, the last log entry of each shard, as printed by the first node's restore."
+            description = "With --until, the last log entry of each shard, separated by commas, as printed by the first node's restore."
                     + " The restore gives exactly the same state, or fails")
     private List<Long> indexes = new ArrayList<>();
 
@@ -63,6 +63,9 @@ public final class RestoreCommand implements Runnable {
 
     @Override
     public void run() {
+        if (indexes.isEmpty() && spec.commandLine().getParseResult().hasMatchedOption("--indexes")) {
+            throw new ParameterException(spec.commandLine(), "--indexes is empty; expected a list such as 35,11");
+        }
         if (!indexes.isEmpty() && (until == null || until.equals(LATEST))) {
             throw new ParameterException(
                     spec.commandLine(), "--indexes needs --until with the time that the first node's restore printed");

@@ -143,6 +143,9 @@ final class PointInTimeRestoreTest {
                 assertThat(restored.commandOn("n2", "restore", source, "--until=latest", indexes)
                                 .output())
                         .contains("--indexes needs --until");
+                assertThat(restored.commandOn("n2", "restore", source, until, "--indexes=,")
+                                .output())
+                        .contains("--indexes is empty");
                 assertThat(restored.commandOn("n2", "restore", source, until, indexes + "0")
                                 .output())
                         .contains("but the files lead to");

@@ -67,25 +67,33 @@ record ArchiveReplay(List<ArchiveSegment> segments, int endOffset, ArchivePositi
      */
     List<Long> forEachEntry(List<Long> state, Consumer<ShippedEntry> action) throws IOException {
         var reached = new ArrayList<>(state);
-        var failure = "a segment has changed";
+        var failure = read(entry -> {
+            if (entry.index() == reached.get(entry.shard()) + 1) {
+                action.accept(entry);
+                reached.set(entry.shard(), entry.index());
+            }
+        });
+        if (!end.isCoveredBy(reached)) {
+            throw new IOException("failed to replay " + lastSegment().directory() + ": " + failure.orElse("a segment has changed"));
+        }
+        return reached;
+    }
+
+    /** Passes on all entries that can be read, and returns the last defect. */
+    Optional<String> read(Consumer<ShippedEntry> action) {
+        Optional<String> defect = Optional.empty();
         for (var segment : segments) {
             try {
                 segment.read((record, offset) -> {
-                    for (var entry : record instanceof LogBatch batch ? batch.entries() : List.<ShippedEntry>of()) {
-                        if (entry.index() == reached.get(entry.shard()) + 1) {
-                            action.accept(entry);
-                            reached.set(entry.shard(), entry.index());
-                        }
+                    if (record instanceof LogBatch batch) {
+                        batch.entries().forEach(action);
                     }
                     return !segment.equals(lastSegment()) || offset < endOffset;
                 });
             } catch (IOException e) {
-                failure = FileFailure.text(e);
+                defect = Optional.of(FileFailure.text(e));
             }
         }
-        if (!end.isCoveredBy(reached)) {
-            throw new IOException("failed to replay " + lastSegment().directory() + ": " + failure);
-        }
-        return reached;
+        return defect;
     }
 }

@@ -26,7 +26,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -69,9 +68,8 @@ public final class PointInTimeRestore {
      * Writes the stores of a new cluster, whose deliveries are paused.
      *
      * @param filesOfShard returns the absent directory of a shard's store; the caller deletes them after a failure
-     * @param omissions is told if given indexes leave out more than the writes that were in flight
      */
-    public Result into(IntFunction<Path> filesOfShard, Consumer<String> omissions) throws IOException {
+    public Result into(IntFunction<Path> filesOfShard) throws IOException {
         var count = path.indexes().size();
         var stores = new ArrayList<Store>();
         try {
@@ -82,17 +80,9 @@ public final class PointInTimeRestore {
                 stores.get(shard).recover(-1);
             }
             var indexes = indexesOf(stores);
-            var shortened = new HashSet<Integer>();
             var stopped = new HashSet<Integer>();
             for (var replay : path.replays()) {
-                indexes = replay.forEachEntry(indexes, entry -> {
-                    applyOrStop(entry, stores, stopped);
-                    if (target.omits(entry) && shortened.add(entry.shard())) {
-                        omissions.accept("the indexes leave out the writes of shard " + entry.shard() + " from "
-                                + Instant.ofEpochMilli(entry.millis())
-                                + " on. To include them, restore the first node again without --indexes");
-                    }
-                });
+                indexes = replay.forEachEntry(indexes, entry -> applyOrStop(entry, stores, stopped));
             }
             var restored = indexesOf(stores);
             if (!target.indexes().isEmpty() && !target.indexes().equals(restored)) {

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** Finds the times that the backups and archives of one cluster can restore, and says which data they cannot. */
 public final class RestorePoints {
     /** The shards of a running cluster are read at slightly different moments. */
-    static final long SKEW_MILLIS_MAX = 2000;
+    private static final long SKEW_MILLIS_MAX = 2000;
 
     /** Longer than the pause between two records of an archive that is being written. */
     private static final Duration WRITER_WAIT = Duration.ofSeconds(3);
@@ -103,18 +103,13 @@ public final class RestorePoints {
                 .anyMatch(archive -> Duration.between(archive.end(), time).abs().compareTo(WRITER_WAIT) < 0)) {
             awaitWriters();
         }
-        var target = new RestoreTarget(time.toEpochMilli(), indexes);
-        var millis = target.millis();
+        var millis = time.toEpochMilli();
+        var target = new RestoreTarget(millis);
         var path = bestPath(target);
-        if (!indexes.isEmpty() && path.filter(target::isReachedBy).isEmpty()) {
-            throw failure(
-                    target.mismatch(path.map(found ->
-                                    "lead to " + found.indexes() + " at " + Instant.ofEpochMilli(found.endMillis()))
-                            .orElse("have no state with so few shards or entries")),
-                    List.of());
-        }
         if (path.isPresent() && path.get().endMillis() >= millis) {
-            return restore(path.get(), target, List.of());
+            return indexes.isEmpty()
+                    ? new PointInTimeRestore(cluster, path.get(), target, warnings(path.get(), millis, List.of()))
+                    : exactly(new RestoreTarget(millis, indexes), path.get());
         }
         var next = nextStart(path.orElse(RestorePath.NOTHING), millis);
         var reason = path.map(found -> Instant.ofEpochMilli(found.endMillis()))
@@ -129,6 +124,21 @@ public final class RestorePoints {
                 path.map(this::leftOut).orElse(List.of()).stream()
                         .filter(any -> next.isEmpty())
                         .toList());
+    }
+
+    /** Plans the restore of given indexes, and warns of what they lack compared with the path to their time. */
+    private PointInTimeRestore exactly(RestoreTarget target, RestorePath toTime) throws IOException {
+        var path = bestPath(target);
+        if (path.filter(target::isReachedBy).isEmpty()) {
+            throw failure(
+                    target.mismatch(path.map(found ->
+                                    "lead to " + found.indexes() + " at " + Instant.ofEpochMilli(found.endMillis()))
+                            .orElse("have no state with so few shards or entries")),
+                    List.of());
+        }
+        var replays = Stream.concat(toTime.replays().stream(), path.get().replays().stream());
+        var omissions = target.omissionsIn(replays.distinct().toList());
+        return new PointInTimeRestore(cluster, path.get(), target, warnings(toTime, target.millis(), omissions));
     }
 
     /** Plans the restore of the newest consistent state, with a warning for whatever later data it leaves out. */
@@ -146,12 +156,10 @@ public final class RestorePoints {
         });
         awaitWriters();
         var target = new RestoreTarget(path.endMillis());
-        return restore(
-                bestPath(target)
-                        .filter(same -> same.endMillis() >= path.endMillis())
-                        .orElse(path),
-                target,
-                warnings);
+        var waited = bestPath(target)
+                .filter(same -> same.endMillis() >= path.endMillis())
+                .orElse(path);
+        return new PointInTimeRestore(cluster, waited, target, warnings(waited, target.millis(), warnings));
     }
 
     /** Verifies all files, and lists the periods that they cover. */
@@ -348,12 +356,11 @@ public final class RestorePoints {
         }
     }
 
-    private PointInTimeRestore restore(RestorePath path, RestoreTarget target, List<String> notes) {
+    private List<String> warnings(RestorePath path, long millis, List<String> notes) {
         var warnings = new ArrayList<>(withDefects(notes));
         warnings.addAll(path.assumptions());
         var certain = path.completeMillis() + SKEW_MILLIS_MAX;
-        // A path to given indexes ends with them, which says nothing about the rest of the archive.
-        if (target.millis() > certain && target.indexes().isEmpty()) {
+        if (millis > certain) {
             var silent = IntStream.range(0, path.indexes().size())
                     .filter(shard -> path.lastWrites().get(shard) <= certain)
                     .mapToObj(shard -> "shard " + shard)
@@ -364,7 +371,7 @@ public final class RestorePoints {
                             ? ", because the backup began then and no archive continues it"
                             : ", because the archive could not read all shards after that"));
         }
-        return new PointInTimeRestore(cluster, path, target, warnings);
+        return warnings;
     }
 
     private List<String> withDefects(List<String> notes) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.archive;
 
+import java.util.TreeMap;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -36,9 +38,25 @@ record RestoreTarget(long millis, List<Long> indexes) {
                 && (indexes.isEmpty() || entry.index() <= ArchivePosition.indexOf(indexes, entry.shard()));
     }
 
-    /** Returns whether the indexes exclude a write that was no longer in flight at the time. */
-    boolean omits(ShippedEntry entry) {
-        return !includes(entry) && entry.millis() > 0 && entry.millis() < millis - RestorePoints.SKEW_MILLIS_MAX;
+    boolean includes(ShardBase copy) {
+        return indexes.isEmpty() || copy.index() <= ArchivePosition.indexOf(indexes, copy.shard());
+    }
+
+    /** Describes the writes up to the time that the indexes exclude. */
+    List<String> omissionsIn(List<ArchiveReplay> replays) {
+        var firstMillis = new TreeMap<Integer, Long>();
+        for (var replay : replays) {
+            replay.read(entry -> {
+                if (entry.millis() > 0 && entry.millis() <= millis && !includes(entry)) {
+                    firstMillis.merge(entry.shard(), entry.millis(), Math::min);
+                }
+            });
+        }
+        return firstMillis.entrySet().stream()
+                .map(first -> "the indexes leave out the writes of shard " + first.getKey() + " from "
+                        + Instant.ofEpochMilli(first.getValue())
+                        + " on. If those were confirmed, restore the first node again without --indexes")
+                .toList();
     }
 
     /** Describes that the indexes cannot be restored, given what the files do instead. */

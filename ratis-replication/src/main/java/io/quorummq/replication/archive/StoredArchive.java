@@ -92,20 +92,20 @@ final class StoredArchive {
 
     /** Continues a path to the next consistent state of this archive, however late that is. */
     Optional<RestorePath> resume(RestorePath path) {
-        return extend(path, any -> true, Long.MAX_VALUE);
+        return extend(path, new RestoreTarget(Long.MAX_VALUE), any -> true);
     }
 
     /** Continues a path toward a target with one uninterrupted period of this archive, if that brings it forward. */
     Optional<RestorePath> extend(RestorePath path, RestoreTarget target) {
-        return extend(path, target::isReachedBy, target.millis());
+        return extend(path, target, target::isReachedBy);
     }
 
-    /** The period must begin by {@code fromMax}. */
-    private Optional<RestorePath> extend(RestorePath path, Predicate<RestorePath> isFarEnough, long fromMax) {
+    /** The period must begin by the target's time. */
+    private Optional<RestorePath> extend(RestorePath path, RestoreTarget target, Predicate<RestorePath> isFarEnough) {
         // A later segment could begin at the same indexes by chance, in another history.
         var first =
                 lastThatBegins(start -> start.untilMillis() <= path.endMillis() && start.isCoveredBy(path.indexes()));
-        var extension = new Extension(path, isFarEnough, fromMax);
+        var extension = new Extension(path, target, isFarEnough);
         // A copy shows the archive's history even if the segment with its record is lost.
         if (bases.stream().anyMatch(base -> extension.cursor.isContradictedBy(base, path.fromMillis()))) {
             return Optional.empty();
@@ -197,12 +197,12 @@ final class StoredArchive {
         private boolean isInterrupted;
         private @Nullable RestorePath longest;
 
-        Extension(RestorePath path, Predicate<RestorePath> isFarEnough, long fromMax) {
+        Extension(RestorePath path, RestoreTarget target, Predicate<RestorePath> isFarEnough) {
             this.path = path;
             this.isFarEnough = isFarEnough;
-            this.fromMax = fromMax;
+            this.fromMax = target.millis();
             cursor = new ReplayCursor(
-                    path.indexes(), path.lastWrites(), base -> defectOf(base).isEmpty());
+                    path.indexes(), path.lastWrites(), base -> target.includes(base) && defectOf(base).isEmpty());
             fromMillis = path.fromMillis();
         }
 

@@ -42,7 +42,6 @@ final class ArchiveTest {
     @TempDir
     Path directory;
 
-    private final List<String> omissions = new ArrayList<>();
     private long nanos;
 
     @Test
@@ -273,15 +272,36 @@ final class ArchiveTest {
     }
 
     @Test
-    void indexesOfAnEarlierTimeAreReported() throws IOException {
+    void writesThatTheIndexesLeaveOutAreReported() throws IOException {
         try (var log = consistentLog("archive")) {
-            log.append(tail(
-                    60_000, entry(0, 2, 59_000, Map.of()), entry(1, 2, 1000, Map.of()), entry(1, 3, 2000, Map.of())));
+            log.append(tail(0, entry(0, 2, 60_000, Map.of())));
+            assertThat(warnings(60_000, 2L, 1L)).singleElement().asString().contains("missing from shard 1,");
+
+            log.append(tail(70_000, entry(1, 2, 1000, Map.of()), entry(1, 3, 59_999, Map.of())));
         }
 
-        restore("archive", 60_000, List.of(1L, 1L));
+        assertThat(warnings(60_000, 2L, 1L)).singleElement().asString().contains("shard 1 from 1970-01-01T00:00:01Z");
+        assertThat(warnings(60_000, 2L, 2L)).singleElement().asString().contains("shard 1 from 1970-01-01T00:00:59.9");
+        assertThat(warnings(60_000, 2L, 3L)).isEmpty();
+        assertThatThrownBy(() -> warnings(80_000, 2L, 3L)).hasMessageContaining("the restorable data ends at");
+    }
 
-        assertThat(omissions).singleElement().asString().contains("writes of shard 1 from 1970-01-01T00:00:01Z on");
+    private List<String> warnings(long millis, Long... indexes) throws IOException {
+        return points(() -> {}).at(Instant.ofEpochMilli(millis), List.of(indexes)).warnings();
+    }
+
+    @Test
+    void copyBeyondTheIndexesDoesNotHideAnotherArchive() throws IOException {
+        Files.createDirectory(directory.resolve("both"));
+        try (var later = open("both/archive-1");
+                var whole = consistentLog("both/archive-2")) {
+            whole.append(tail(5000, entry(1, 2, 150, Map.of())));
+            later.append(base(later, 0, 1, 10));
+            later.append(base(later, 1, 3, 150));
+            later.append(tail(9500));
+        }
+
+        assertThat(restore("both", 1000, List.of(1L, 2L)).indexes()).containsExactly(1L, 2L);
     }
 
     @Test
@@ -387,7 +407,7 @@ final class ArchiveTest {
 
     private PointInTimeRestore.Result resultOf(PointInTimeRestore planned) throws IOException {
         var target = Files.createTempDirectory(directory, "restored");
-        return planned.into(shard -> target.resolve("shard-" + shard), omissions::add);
+        return planned.into(shard -> target.resolve("shard-" + shard));
     }
 
     /** The writer acts whenever a restore waits for it. */
@@ -400,7 +420,7 @@ final class ArchiveTest {
 
     private List<String> restore(PointInTimeRestore planned) throws IOException {
         var target = Files.createTempDirectory(directory, "restored");
-        planned.into(shard -> target.resolve("shard-" + shard), omissions::add);
+        planned.into(shard -> target.resolve("shard-" + shard));
         var letters = new ArrayList<String>();
         for (var shard = 0; shard < 2; shard++) {
             try (var store = Store.open(new LocalDisk(target.resolve("shard-" + shard)), StoreSettings.DEFAULT)) {

@@ -37,7 +37,6 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.assertj.core.api.Assertions;
 
 /**
  * Writes the backup directory of a random history, and keeps a model of it. The cluster passes through numbered states, one per
@@ -168,7 +167,7 @@ final class BackupHistory {
 
     /** Restores into a temporary directory, and returns the text of each shard. */
     static List<String> restore(PointInTimeRestore planned, Path target) throws IOException {
-        var count = planned.into(shard -> target.resolve("shard-" + shard), Assertions::fail)
+        var count = planned.into(shard -> target.resolve("shard-" + shard))
                 .indexes()
                 .size();
         var texts = new ArrayList<String>();

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,7 +159,7 @@ final class DamagedBackupsTest {
             return Optional.empty();
         }
         var target = directory.resolve("restored");
-        var result = points().at(time, indexes).into(shard -> target.resolve("shard-" + shard), Assertions::fail);
+        var result = points().at(time, indexes).into(shard -> target.resolve("shard-" + shard));
         FileTrees.delete(target);
         return Optional.of(result);
     }

@@ -90,7 +90,7 @@ public final class InstanceRestorer {
             var planned = time == null ? points.latest() : points.at(time, indexes);
             planned.warnings().forEach(warnings);
             try {
-                var result = planned.into(this::filesOf, warnings);
+                var result = planned.into(this::filesOf);
                 markRestored(result.state());
                 return result;
             } catch (IOException | RuntimeException e) {

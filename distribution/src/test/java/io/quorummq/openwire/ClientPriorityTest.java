@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.openwire;
 
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -46,6 +49,7 @@ final class ClientPriorityTest {
             client fifo | +4a +4b +9a +9b 4a 4b 9a ack                  | 9b
             client fifo | +4a +4b +6a +9a +4c 4a 4b 6a ack 9a ack       | 4c
             local fifo  | +4a +4b +6a +9a 4a 4b 6a commit               | 9a
+            client fifo | +4a +1a +5a +7a +7b 4a 1a 5a ack 7a 7b poison !7a !7b | 1a
             optimized   | +4a +4b 4a +9a 9a                             | 4b
             dups        | +4a +4b 4a +9a 9a +4c +4d 4b +9b +9c 9b       | 9c 4c 4d
             local       | +4a +4b 4a +9a 9a commit                      | 4b
@@ -80,6 +84,31 @@ final class ClientPriorityTest {
                 found.add(((TextMessage) consumer.receive(30_000)).getText());
             }
             assertThat(found).containsExactlyInAnyOrder((left + " 0").split(" ", -1));
+        }
+    }
+
+    @Test
+    void listenerThatThrowsDoesNotLeaveItsBatchUnacknowledged() throws Exception {
+        try (var connection = connect("dups")) {
+            connection.setClientID(name);
+            connection.start();
+            var sending = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var calls = new AtomicInteger();
+            try (var session = connection.createSession(false, Session.DUPS_OK_ACKNOWLEDGE)) {
+                consumer("dups", session).setMessageListener(message -> {
+                    if (calls.incrementAndGet() == 2) {
+                        throw new IllegalStateException("expected");
+                    }
+                });
+                for (var text : List.of("4a", "4b", "4c", "4d", "4e")) {
+                    send("dups", sending, text);
+                }
+                await().until(() -> calls.get() == 5);
+            }
+            send("dups", sending, "0");
+
+            assertThat(((TextMessage) consumer("dups", sending).receive(30_000)).getText())
+                    .isEqualTo("0");
         }
     }
 

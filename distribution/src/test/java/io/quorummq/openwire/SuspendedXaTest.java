@@ -26,8 +26,8 @@ final class SuspendedXaTest {
     static final SharedOpenWireNode NODE = new SharedOpenWireNode();
 
     /**
-     * In a script, a letter selects a branch, a number receives that message, "fails" is a commit that rolls back, and "other" is
-     * a branch of another session.
+     * In a script, a letter selects a branch, a number receives that message, "fails" is a commit that rolls back, "rejected" is a
+     * send that the broker rejects, and "other" is a branch of another session.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -42,6 +42,7 @@ final class SuspendedXaTest {
             A start 1 suspend resume end rollback B start 2 end fails C start 1 end commit | 2 3 4
             A start 1 suspend resume end commit B start 2 end rollback C start 1 end fails | 2 3 4
             A start 1 suspend resume end commit B start 2 end other rollback C start 1 2 3 end fails | 2 3 4
+            A start 1 rejected end fails B start 1 2 3 end commit                        | 4
             """)
     void queueKeepsExactlyTheMessagesThatNoCommittedBranchReceived(String script, String left) throws Exception {
         var queue = "xa-" + UUID.randomUUID();
@@ -91,6 +92,11 @@ final class SuspendedXaTest {
                     other.start(id, XAResource.TMNOFLAGS);
                     other.end(id, XAResource.TMSUCCESS);
                     other.commit(id, true);
+                }
+                case "rejected" -> {
+                    var message = session.createMessage();
+                    message.setStringProperty("AMQ_SCHEDULED_CRON", "* * * * *");
+                    session.createProducer(session.createQueue(queue)).send(message);
                 }
                 case "fails" ->
                     assertThatThrownBy(() -> resource.commit(xid, true))

@@ -30,6 +30,13 @@ public final class UnacknowledgedMessages {
         }
     }
 
+    /** Returns at most the given number of messages, without reading the others. */
+    public static List<MessageReference> first(ServerConsumer consumer, int count) {
+        synchronized (ArtemisFields.CONSUMER_LOCK.get(consumer)) {
+            return messages(consumer).stream().limit(Math.max(0, count)).toList();
+        }
+    }
+
     @SuppressWarnings("unchecked") // The cast matches Artemis' declaration.
     private static Deque<MessageReference> messages(ServerConsumer consumer) {
         return (Deque<MessageReference>) ArtemisFields.CONSUMER_MESSAGES.get(consumer);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message;
 
+import org.jspecify.annotations.Nullable;
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
@@ -91,6 +92,9 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
 
     /** Returns whether the messages of this range in a transaction can be identified. */
     public boolean isIdentifiable(List<ServerConsumer> consumers) throws ReflectiveOperationException {
+        if (firstIfPlain(consumers).isPresent()) {
+            return true;
+        }
         var range = range(consumers);
         if (range.first() < 0 || range.last() < 0) {
             return false;
@@ -139,9 +143,8 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
         var held = new ArrayList<Delivery>();
         for (var consumer : consumers) {
             for (var ref : UnacknowledgedMessages.of(consumer)) {
-                var delivery = ref.getProtocolData(Delivery.class);
-                // Until a message is sent, it has no record, or that of its previous consumer.
-                if (delivery != null && delivery.consumer == consumer.getSequentialID()) {
+                var delivery = deliveryOf(ref, consumer);
+                if (delivery != null) {
                     held.add(delivery);
                 }
             }
@@ -150,6 +153,31 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
             held.sort(Comparator.comparingLong(delivery -> delivery.position));
         }
         return held;
+    }
+
+    /**
+     * Returns the first message if the range needs no interpretation, because nothing can have overtaken anything up to its
+     * end. This does not read the prefetched messages, of which there can be tens of thousands.
+     */
+    private Optional<Delivery> firstIfPlain(List<ServerConsumer> consumers) throws ReflectiveOperationException {
+        var count = count();
+        var head = UnacknowledgedMessages.first(consumers.get(0), count).stream()
+                .map(ref -> deliveryOf(ref, consumers.get(0)))
+                .filter(Objects::nonNull)
+                .toList();
+        var isPlain = consumers.size() == 1
+                && count > 0
+                && head.size() == count
+                && head.get(0).id.equals(first())
+                && head.get(count - 1).id.equals(last())
+                && new OpenWireRange(head, 0, count - 1).upToLast().size() == count;
+        return isPlain ? Optional.of(head.get(0)) : Optional.empty();
+    }
+
+    /** Until a message is sent, it has no record, or that of its previous consumer. */
+    private static @Nullable Delivery deliveryOf(MessageReference ref, ServerConsumer consumer) {
+        var delivery = ref.getProtocolData(Delivery.class);
+        return delivery != null && delivery.consumer == consumer.getSequentialID() ? delivery : null;
     }
 
     /** An index is negative if that message is not held. */
@@ -180,8 +208,18 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
         if (consumers.isEmpty() || (count() <= 1 && !unidentified.containsKey(consumers.get(0)))) {
             return;
         }
+        var isTransacted = call(command, "getTransactionId") != null;
+        var earlier = unidentified.getOrDefault(consumers.get(0), 0);
+        var plain = firstIfPlain(consumers);
+        if (earlier == 0 && plain.isPresent()) {
+            plain.get().startsTransactedRange |= isTransacted;
+            return;
+        }
         var range = range(consumers);
         if (range.first() < 0) {
+            if (!isStandard() && range.last() >= 0) {
+                applyTo(range.upToLast(), consumers); // The client has discarded them.
+            }
             return;
         }
         if (range.last() < 0) {
@@ -189,25 +227,35 @@ public record OpenWireAck(Object command, RemotingConnection connection) {
             return;
         }
         var first = range.held().get(range.first());
-        first.startsTransactedRange |= call(command, "getTransactionId") != null;
+        first.startsTransactedRange |= isTransacted;
         var messages = range.inDeliveryOrder();
-        if (!first.startsTransactedRange) {
-            var received = range.received(count(), unidentified.getOrDefault(consumers.get(0), 0));
-            messages = received.messages();
-            unidentified.remove(consumers.get(0));
-            if (received.unidentified() > 0) {
-                unidentified.put(consumers.get(0), received.unidentified());
-                if (!isStandard()) {
-                    range.held().forEach(delivery -> delivery.mayBeRejected = true);
-                }
+        if (first.startsTransactedRange) {
+            if (messages.size() != count() || !keepsOrderInTransactions()) {
+                // A commit cannot wait for later ranges.
+                messages = range.received(count(), 0).messages();
             }
-        } else if (messages.size() != count() || !keepsOrderInTransactions()) {
-            // A commit cannot wait for later ranges.
-            messages = range.received(count(), 0).messages();
+        } else if (isDupsOkBatch(consumers.get(0)) && range.upToLast().size() > count() + earlier) {
+            // The client does not count a message whose listener has thrown an exception.
+            messages = range.upToLast();
+        } else {
+            // A dead letter must not be one of the messages that were acknowledged earlier.
+            var received = range.received(count(), isStandard() ? earlier : 0);
+            messages = received.messages();
+            var open = received.unidentified() + (isStandard() ? 0 : earlier);
+            unidentified.compute(consumers.get(0), (same, known) -> open > 0 ? open : null);
+            if (received.unidentified() > 0 && !isStandard()) {
+                range.held().forEach(delivery -> delivery.mayBeRejected = true);
+            }
         }
         if (consumers.size() > 1 || !messages.equals(range.inDeliveryOrder())) {
             applyTo(messages, consumers);
         }
+    }
+
+    /** The client batches DUPS_OK only for topics, by half of its prefetch. It does not report the session's mode. */
+    private boolean isDupsOkBatch(ServerConsumer consumer) throws ReflectiveOperationException {
+        var prefetch = (int) call(call(consumer.getProtocolData(), "getInfo"), "getPrefetchSize");
+        return isStandard() && (boolean) call(destination(consumer), "isTopic") && count() == (prefetch + 1) / 2;
     }
 
     private void applyTo(List<Delivery> messages, List<ServerConsumer> consumers) throws ReflectiveOperationException {

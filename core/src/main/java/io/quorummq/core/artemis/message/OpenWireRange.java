@@ -21,6 +21,14 @@ record OpenWireRange(List<Delivery> held, int first, int last) {
         return first <= last ? held.subList(first, last + 1) : List.of();
     }
 
+    /** Returns the last message and those that it cannot have overtaken, from the first one on if that is held. */
+    List<Delivery> upToLast() {
+        return IntStream.rangeClosed(Math.max(0, first), last)
+                .filter(i -> i == last || precedes(i, last))
+                .mapToObj(held::get)
+                .toList();
+    }
+
     /**
      * Returns the messages that the application has received in every possible order.
      *
@@ -45,8 +53,10 @@ record OpenWireRange(List<Delivery> held, int first, int last) {
         if (missing < 0 || missing > possible.size() || precedes(last, first)) {
             // Priorities do not explain the order, for example after a non-blocking redelivery.
             var known = missing < 0 ? IntStream.of(first, last).distinct() : certain.stream();
-            return new Received(
-                    count == held.size() ? held : known.mapToObj(held::get).toList(), 0);
+            // The count may include a message that is no longer held, so it does not vouch for those after the last.
+            var isAll = count == held.size()
+                    && (precedes(last, first) || IntStream.range(0, count).noneMatch(i -> precedes(last, i)));
+            return new Received(isAll ? held : known.mapToObj(held::get).toList(), 0);
         }
         // A message was received if too few remain without it and those that cannot overtake it.
         var laterByPriority = new int[PRIORITY_MAX + 1];

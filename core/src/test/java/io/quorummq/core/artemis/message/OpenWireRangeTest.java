@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message;
 
+import org.junit.jupiter.api.Test;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.message.OpenWireRange.Delivery;
@@ -46,5 +48,12 @@ final class OpenWireRangeTest {
             }
             assertThat(held).as("seed %d", seed).isEmpty();
         }
+    }
+
+    @Test
+    void countThatIncludesAnUnknownMessageRemovesNothingAfterTheLast() {
+        var held = IntStream.range(0, 3).mapToObj(i -> new Delivery(i, 0, i, 4)).toList();
+
+        assertThat(new OpenWireRange(held, 0, 1).received(3, 0).messages()).isEqualTo(held.subList(0, 2));
     }
 }

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security.xa;
 
+import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
+import org.apache.activemq.artemis.core.server.impl.RefsOperation;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
 import io.netty.util.AttributeKey;
@@ -37,6 +42,8 @@ public final class OpenWireBranches {
 
     // The types of TransactionInfo.
     private static final byte BEGIN = 0;
+    private static final byte PREPARE = 1;
+    private static final byte COMMIT_ONE_PHASE = 2;
     private static final byte END = 7;
 
     /** Holds digests, because a client chooses the length of an ID. */
@@ -57,11 +64,11 @@ public final class OpenWireBranches {
                 if (state.get() == null) {
                     state.set(new OpenWireBranches());
                 }
+                var branch = ((SessionResourceManager) server.getResourceManager()).peek(new XidImpl(xid));
                 if (kind.equals("TransactionInfo")) {
-                    state.get().onTransaction(command, xid);
+                    state.get().onTransaction(command, xid, branch);
                 } else {
                     var ack = new OpenWireAck(command, connection);
-                    var branch = ((SessionResourceManager) server.getResourceManager()).peek(new XidImpl(xid));
                     if (ack.isStandard() && branch != null) {
                         state.get().onAck(ack, branch);
                     }
@@ -71,7 +78,7 @@ public final class OpenWireBranches {
         });
     }
 
-    private void onTransaction(Object command, Xid xid) throws ReflectiveOperationException {
+    private void onTransaction(Object command, Xid xid, @Nullable Transaction branch) throws ReflectiveOperationException {
         var type = (byte) call(command, "getType");
         var id = UUID.nameUUIDFromBytes(XaOwnerRegistry.key(xid).getBytes(StandardCharsets.UTF_8));
         if (type == BEGIN) {
@@ -86,6 +93,36 @@ public final class OpenWireBranches {
         } else if (type != END) {
             started.remove(id);
         }
+        if ((type == PREPARE || type == COMMIT_ONE_PHASE)
+                && branch != null
+                && branch.getState() == Transaction.State.ROLLBACK_ONLY) {
+            leaveWithConsumers(branch);
+        }
+    }
+
+    /** The client redelivers the messages of a failed branch by itself, but Artemis expects that only of a requested rollback. */
+    private void leaveWithConsumers(Transaction branch) throws ReflectiveOperationException {
+        if (!(branch.getProperty(TransactionPropertyIndexes.REFS_OPERATION) instanceof RefsOperation acknowledged)) {
+            return;
+        }
+        var consumers = new HashMap<Long, ServerConsumer>();
+        for (var range : lastRanges.values()) {
+            if (range.branch.equals(branch) && !range.isOutcomeMissed) {
+                range.consumers.forEach(consumer -> consumers.put(consumer.getID(), consumer));
+            }
+        }
+        var refs = acknowledged.getReferencesToAcknowledge();
+        for (var each = refs.listIterator(refs.size()); each.hasPrevious(); ) {
+            var ref = each.previous();
+            var consumer = ref.hasConsumerId() ? consumers.get(ref.getConsumerId()) : null;
+            if (consumer != null && !consumer.isClosed()) {
+                each.remove();
+                ref.incrementDeliveryCount();
+                consumer.backToDelivering(ref);
+                var classic = consumer.getProtocolData();
+                classic.getClass().getMethod("addRolledback", MessageReference.class).invoke(classic, ref);
+            }
+        }
     }
 
     /** Narrows the range to the messages that it adds, or fails the branch if the client and the broker disagree on them. */
@@ -98,7 +135,7 @@ public final class OpenWireBranches {
         var last = ack.last();
         var count = ack.count();
         lastRanges.keySet().removeIf(ServerConsumer::isClosed);
-        var previous = lastRanges.put(consumers.get(0), new Range(first, count, branch, false));
+        var previous = lastRanges.put(consumers.get(0), new Range(consumers, first, count, branch, false));
         var repeated =
                 previous != null && previous.isOutcomeMissed && previous.first.equals(first) ? previous.count : 0;
         var added = count - repeated;
@@ -118,11 +155,11 @@ public final class OpenWireBranches {
     }
 
     /** @param isOutcomeMissed whether the consumer may not learn the outcome; a BEGIN does not name its session */
-    private record Range(Object first, int count, Transaction branch, boolean isOutcomeMissed) {
+    private record Range(List<ServerConsumer> consumers, Object first, int count, Transaction branch, boolean isOutcomeMissed) {
         Range afterBegin() {
             var isComplete = branch.getState() == Transaction.State.COMMITTED
                     || branch.getState() == Transaction.State.ROLLEDBACK;
-            return isComplete ? this : new Range(first, count, branch, true);
+            return isComplete ? this : new Range(consumers, first, count, branch, true);
         }
     }
 }

@@ -218,6 +218,19 @@ class QueueAttributeEnforcementTest {
     }
 
     @Test
+    void attributesOutlastTheAutomaticDeletionAtAStart() throws Exception {
+        var queue = QueueConfiguration.of("idle").setRoutingType(RoutingType.ANYCAST);
+        engine.server()
+                .createQueue(QueueConfiguration.of(queue).setAutoCreated(true).setAutoDelete(true));
+        set("idle", AttributeChanges.none().with(QueueAttribute.MAX_MESSAGE_BYTES, 1024));
+
+        restart();
+
+        engine.server().createQueue(queue);
+        assertThatThrownBy(() -> clients.send(Protocol.CORE, "idle", LARGE)).isInstanceOf(JMSException.class);
+    }
+
+    @Test
     void recordFromOlderVersionKeepsItsLimits() throws Exception {
         clients.send(Protocol.CORE, "known", "old");
         storage()

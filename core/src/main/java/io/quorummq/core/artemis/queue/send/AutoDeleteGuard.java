@@ -149,6 +149,10 @@ public final class AutoDeleteGuard implements SendStep {
 
     /** Runs the automatic deletion of a queue, unless messages are on their way to it. */
     public void delete(Queue queue, RunnableEx deletion) throws Exception {
+        if (!server.isActive()) {
+            // The scan at the start does not mark its queues, so the deletion would not be recognized as automatic.
+            queue.setSwept(true);
+        }
         if (isDeletedIfEmpty(queue) && !beginDeletion(queue)) {
             LOG.info(
                     "Queue {} is not removed, because an unfinished send or transaction may add messages to it",
@@ -164,14 +168,10 @@ public final class AutoDeleteGuard implements SendStep {
         }
     }
 
-    private boolean beginDeletion(Queue queue) {
-        // The scan at the start deletes queues without marking them first.
-        var isStarting = !server.isActive();
-        synchronized (this) {
-            return (isStarting || queue.isSwept())
-                    && targets.values().stream().noneMatch(queues -> queues.contains(queue))
-                    && deleting.add(queue);
-        }
+    private synchronized boolean beginDeletion(Queue queue) {
+        return queue.isSwept()
+                && targets.values().stream().noneMatch(queues -> queues.contains(queue))
+                && deleting.add(queue);
     }
 
     private void releaseAtEnd(Transaction tx) {

@@ -139,6 +139,7 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
         var target =
                 plan.afterImport(DefinitionSection.QUEUES, policy.get().target().value());
         requireTarget(target);
+        qualified(queue).ifPresent(found -> found.requireOtherAddress(new QueueName(target.name())));
         if (attributes(target).deadLetterPolicy().isPresent() || sources(queue) > 0) {
             throw CmqError.DEAD_LETTER_NESTED.because(DEAD_LETTER_QUEUE, target.name());
         }

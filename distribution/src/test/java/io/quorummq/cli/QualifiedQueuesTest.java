@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,7 +58,8 @@ final class QualifiedQueuesTest {
             </multicast></address>
             <address name="work"><anycast><queue name="jobs"/><queue name="chores"/></anycast></address>
             <address name="bank"><anycast><queue name="desk"/><queue name="vault"/></anycast></address>
-            <address name="audited"><anycast><queue name="ledger"/></anycast></address>
+            <address name="audited"><anycast><queue name="ledger"><filter string="AMQPriority > 0"/></queue></anycast></address>
+            <address name="mill"><anycast><queue name="mill"/><queue name="saw"/></anycast></address>
             <address name="audit"><anycast><queue name="audit"/></anycast></address>
             <address name="forms"><anycast><queue name="inbox"/></anycast></address>
             <address name="memos"><multicast><queue name="memos"/></multicast></address>
@@ -86,6 +89,7 @@ final class QualifiedQueuesTest {
               <expiry-address>Expired</expiry-address>
               <auto-create-expiry-resources>true</auto-create-expiry-resources>
             </address-setting>
+            <address-setting match="sorted"><send-to-dla-on-no-route>true</send-to-dla-on-no-route></address-setting>
             <address-setting match="Expired"><default-queue-routing-type>MULTICAST</default-queue-routing-type></address-setting>
             </address-settings>""";
 
@@ -162,6 +166,8 @@ final class QualifiedQueuesTest {
 
     @Test
     void divertOfTheAddressCopiesTheMessage() {
+        assertThatThrownBy(() -> call("SendMessage queueName=ledger msgBody=rejected priority=0"))
+                .hasMessageContaining("filter is");
         call("SendMessage queueName=ledger msgBody=x");
 
         assertDrains("ledger", "x");
@@ -256,6 +262,7 @@ final class QualifiedQueuesTest {
             SetQueueAttributes queueName=archive trace=1,                                           archive is a multicast queue
             SetQueueAttributes queueName=archive transaction=1,                                     archive is a multicast queue
             SetQueueAttributes queueName=audit deadLetterQueueName=pack policy=0 maxReceiveCount=1, pack is a queue of address shop
+            SetQueueAttributes queueName=saw deadLetterQueueName=mill policy=0 maxReceiveCount=1,   saw is a queue of address mill
             Subscribe topicName=news subscriptionName=other protocol=queue endpoint=pack,           pack is a queue of address shop
             """)
     void unsupportedFeatureIsRejectedWithItsReason(String request, String reason) {
@@ -319,6 +326,19 @@ final class QualifiedQueuesTest {
 
         assertThat(callAs("clerk", query).members().toString()).doesNotContain("msgId");
         assertThat(restOf("clerk").status("PUT /queues/salaries")).isEqualTo(403);
+    }
+
+    @Test
+    void permissionForAnAddressDoesNotCaptureTheSendsToAnotherName() throws Exception {
+        callAs("clerk", "DeclareQueue queueName=payments address=yard");
+        try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port(Port.CORE));
+                var sessions = factory.getServerLocator().createSessionFactory();
+                var core = sessions.createSession("AKIDclerk", "key", false, true, true, false, 0)) {
+            core.createQueue(QueueConfiguration.of("refunds").setAddress("yard").setRoutingType(RoutingType.ANYCAST));
+        }
+
+        assertThat(rest.status("POST /queues/payments/messages x")).isEqualTo(409);
+        assertThat(rest.status("POST /queues/refunds/messages x")).isEqualTo(409);
     }
 
     @Test

@@ -33,6 +33,7 @@ final class DeadLetterRules {
         if (found.map(QueueInfo::name).orElse(name).equals(source) || (found.isEmpty() && name.matches(source))) {
             throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "a queue other than the source queue");
         }
+        broker.findQualified(source).ifPresent(queue -> queue.requireOtherAddress(name));
         var target = found.orElseThrow(() -> CmqError.DEAD_LETTER_QUEUE_NOT_FOUND.because("deadLetterQueue", name));
         if (target.hasDeadLetterPolicy()) {
             throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "a queue without a dead-letter queue");

@@ -53,6 +53,14 @@ public record QualifiedQueue(QueueName name, String address, boolean isMulticast
                 parameter, name, "an anycast queue that is named after its address, but " + describe());
     }
 
+    /** Rejects a dead-letter queue whose address would pass dead letters to this queue and its siblings. */
+    public void requireOtherAddress(QueueName deadLetterQueue) {
+        if (deadLetterQueue.address().equals(address)) {
+            throw CmqError.DEAD_LETTER_NESTED.because(
+                    "deadLetterQueue", deadLetterQueue, "a queue of another address, because " + describe());
+        }
+    }
+
     private String describe() {
         return name + (isMulticast ? " is a multicast queue" : " is a queue") + " of address " + relativeAddress();
     }

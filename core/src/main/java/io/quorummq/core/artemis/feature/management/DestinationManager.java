@@ -63,6 +63,9 @@ record DestinationManager(ActiveMQServer server, OperatorAccess operator) {
                 .setNonDestructive(wanted.isNonDestructive())
                 .setExclusive(wanted.isExclusive())
                 .setMaxConsumers(wanted.maxConsumers());
+        if (routing == RoutingType.ANYCAST && !operator.has(Permission.CREATE, name)) {
+            queue.setUser(operator.userId()); // Its name then remains unusable over HTTP.
+        }
         operator.tenants().requireCapacity(queue);
         server.createQueue(
                 wanted.lastValueKey().isEmpty() ? queue : queue.setLastValueKey(wanted.lastValueKey()), true);

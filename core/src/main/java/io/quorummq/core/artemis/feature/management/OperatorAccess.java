@@ -111,8 +111,12 @@ record OperatorAccess(
         });
     }
 
+    boolean has(Permission permission, SimpleString address) {
+        return missingPermission(permission, address).isEmpty();
+    }
+
     boolean canSee(SimpleString address) {
-        return isInTenant(address) && missingPermission(Permission.SEE, address).isEmpty();
+        return isInTenant(address) && has(Permission.SEE, address);
     }
 
     boolean isInTenant(SimpleString address) {

@@ -114,6 +114,9 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                     missing + ", and user " + Accounts.idOf(user) + " lacks permission " + lacking.get());
         }
         if (needsQueue) {
+            if (!queue.getName().equals(name)) {
+                queue.setUser(Accounts.idOf(user));
+            }
             create(queue.setAutoCreated(true).setAutoCreateAddress(true));
         } else {
             create(() -> {

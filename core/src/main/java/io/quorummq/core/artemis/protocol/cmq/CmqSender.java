@@ -56,7 +56,8 @@ final class CmqSender {
         requireOpen(queue);
         checkCapacity(queue, rules, messages);
         var ids = newIds(messages.size());
-        var tx = messages.size() == 1 ? null : new TransactionImpl(server.getStorageManager());
+        // A divert makes its copy before the filter rejects a message.
+        var tx = messages.size() == 1 && queue.getFilter() == null ? null : new TransactionImpl(server.getStorageManager());
         return store(queue, messages, ids, ids, tx);
     }
 
@@ -101,8 +102,8 @@ final class CmqSender {
     }
 
     /**
-     * Stores the messages in the given transaction, and commits or rolls it back. A single message needs no
-     * transaction.
+     * Stores the messages in the given transaction, and commits or rolls it back. A single message may have
+     * none.
      */
     private CompletableFuture<List<MessageId>> store(
             GateQueue queue,

@@ -66,12 +66,16 @@ public final class QueueLookup {
         return TenantResolver.isReserved(server.getConfiguration(), name.tenant(), name.value());
     }
 
-    /** Returns whether the queue belongs neither to the broker nor, as a subscription, to a client. */
+    /**
+     * Returns whether the queue belongs neither to the broker nor to a client. A client needs a permission only for the
+     * address of its queue, so it could otherwise collect the messages that API callers send to any unused name.
+     */
     private static boolean isShared(Queue queue) {
         return !queue.isInternalQueue()
-                && (queue.getRoutingType() == RoutingType.ANYCAST
+                && (QueueAddress.isPlain(queue)
                         || queue.isConfigurationManaged()
-                        || (QueueAddress.isAutomatic(queue) && queue.getUser() == null));
+                        || (queue.getUser() == null
+                                && (queue.getRoutingType() == RoutingType.ANYCAST || QueueAddress.isAutomatic(queue))));
     }
 
     /** Returns the queue with exactly this name if it is {@linkplain QueueAddress qualified}, without locking the post office. */

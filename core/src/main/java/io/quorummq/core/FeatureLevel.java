@@ -83,6 +83,9 @@ public interface FeatureLevel {
     /** The level at which a qualified queue may have attributes, and shards relay the requests for one. */
     int QUALIFIED_QUEUES = 6;
 
+    /** The level at which a forwarded AMQP message names its producer's connection, which {@code noLocal} compares. */
+    int FORWARDED_CONNECTION_ID = 6;
+
     /** The level at which nodes send the kind of an error beside its text. */
     int ERROR_KINDS = 6;
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.file.FileTrees;
 import io.quorummq.admin.Health;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
@@ -65,6 +67,7 @@ public final class Node implements AutoCloseable {
             configuration = BrokerConfiguration.read(home.brokerXml(), home.directory());
             InstanceValidator.requireUsable(configuration);
             configuration.warnings().forEach(warning -> LOG.warn("{}: {}", configuration.file(), warning));
+            deleteFilesInTransit(home);
             var budget = MemoryBudget.ofThisProcess();
             var alarm = memoryAlarm(configuration, budget, isEmbedded);
             var resources = NodeResources.of(home, configuration, budget, alarm, wall, random);
@@ -78,6 +81,16 @@ public final class Node implements AutoCloseable {
             throw e instanceof ConfigurationException rejection
                     ? new InstanceValidator(home).withLocation(rejection)
                     : e;
+        }
+    }
+
+    /** A crash leaves them behind. */
+    private static void deleteFilesInTransit(InstanceDirectory home) {
+        var directory = home.data().resolve(Storage.TRANSIT_DIRECTORY);
+        try {
+            FileTrees.delete(directory);
+        } catch (IOException e) {
+            LOG.warn("Failed to delete the temporary files in {}: {}", directory, e.toString());
         }
     }
 

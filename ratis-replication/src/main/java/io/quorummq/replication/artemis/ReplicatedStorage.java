@@ -92,6 +92,11 @@ public final class ReplicatedStorage implements Storage {
     }
 
     @Override
+    public Path transitDirectory(Engine engine) {
+        return disk.resolve(TRANSIT_DIRECTORY);
+    }
+
+    @Override
     public NodeManager nodeManager(Engine engine, File directory) {
         return new FixedIdNodeManager(group);
     }

@@ -218,7 +218,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         sendPolicy,
                         server.repeatedSends(),
                         settings.limits().max(ResourceLimit.QUEUES)),
-                new RemoteEngine(server, context, security.owners(), server.answers(), server.unreadable()),
+                new RemoteEngine(server, context, security.owners(), server.answers(), server.unreadable(), server::transitDirectory),
                 new ForeignAddressGuard(server, security.owners()),
                 new ConfigurationReloader(server, context, authorization, configuration));
     }
@@ -488,6 +488,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         }
         server.threads().close();
         abortRequests();
+        remote().deleteFiles();
         context.part(PluginEngine.class).closePlugins();
     }
 
@@ -502,6 +503,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         stopServing();
         removal.stop(limit);
         abortRequests();
+        remote().deleteFiles();
         context.part(PluginEngine.class).closePlugins();
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import java.nio.file.Path;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
@@ -640,6 +641,10 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
 
     SequentialFileFactory traceFiles() {
         return storage.traceFiles(engine());
+    }
+
+    Path transitDirectory() {
+        return storage.transitDirectory(engine());
     }
 
     private Storage.Engine engine() {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
+import java.nio.file.Path;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
@@ -19,6 +20,9 @@ import org.apache.activemq.artemis.utils.ExecutorFactory;
  * anything is read.
  */
 public interface Storage {
+    /** The name of the {@link #transitDirectory}. */
+    String TRANSIT_DIRECTORY = "transit";
+
     /**
      * Creates the storage manager for journals and large messages. A commit to the bindings journal must return only
      * when it is durable, because a message may be accepted right after its queue was created.
@@ -33,6 +37,11 @@ public interface Storage {
      * affect anything else.
      */
     SequentialFileFactory traceFiles(Engine engine);
+
+    /** Returns a local directory for temporary files, which need not exist yet and may be shared with other engines. */
+    default Path transitDirectory(Engine engine) {
+        return engine.server().getConfiguration().getJournalLocation().toPath().resolveSibling(TRANSIT_DIRECTORY);
+    }
 
     /** Creates the node manager, which provides the node's identity and the exclusive right to use these files. */
     NodeManager nodeManager(Engine engine, File directory);

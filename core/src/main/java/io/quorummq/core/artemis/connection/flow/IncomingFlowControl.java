@@ -106,8 +106,8 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
     }
 
     /** Briefly slows down a producer's connection. */
-    public static void throttle(ServerSession producer) {
-        var throttle = throttleOf(producer.getRemotingConnection().getTransportConnection());
+    public static void throttle(RemotingConnection producer) {
+        var throttle = throttleOf(producer.getTransportConnection());
         if (throttle != null) {
             throttle.throttle();
         }

@@ -143,7 +143,7 @@ final class BatchDelivery {
     }
 
     private Message decode(Envelope envelope) throws Exception {
-        var message = envelope.message().decode(server.getStorageManager());
+        var message = envelope.decode(server.getStorageManager());
         new ForwardOrigin(source, "").applyTo(message);
         return message;
     }

@@ -88,12 +88,7 @@ public final class EncodedMessage {
         if (!isLarge) {
             return MessageCopier.copy(head, id);
         }
-        var large = head instanceof LargeServerMessage amqp
-                ? storage.onLargeMessageCreate(id, amqp)
-                : storage.createCoreLargeMessage(id, head);
-        if (head instanceof ICoreMessage) {
-            UnreadableContent.of(head).ifPresent(content -> content.attachToLargeCore(large.toMessage()));
-        }
+        var large = withoutFile(storage, id, head);
         try (var in = file.open()) {
             for (var start = 0; start < fileBytes; start += CHUNK_BYTES) {
                 large.addBytes(in.readNBytes(CHUNK_BYTES));
@@ -104,17 +99,33 @@ public final class EncodedMessage {
         return large.toMessage();
     }
 
+    private static LargeServerMessage withoutFile(StorageManager storage, long id, Message head) throws Exception {
+        var large = head instanceof LargeServerMessage amqp
+                ? storage.onLargeMessageCreate(id, amqp)
+                : storage.createCoreLargeMessage(id, head);
+        if (head instanceof ICoreMessage) {
+            UnreadableContent.of(head).ifPresent(content -> content.attachToLargeCore(large.toMessage()));
+        }
+        return large;
+    }
+
     /** Creates the message for a delivery. It keeps its storage ID unless it is large, and so needs a file of its own. */
-    public Message decodeKeepingId(StorageManager storage) throws Exception {
-        var message = isLarge ? decode(storage) : decodeRecord(storage);
-        var unreadable = UnreadableContent.of(message);
+    public Message decodeKeepingId(StorageManager storage, FileSink files) throws Exception {
+        var head = decodeRecord(storage);
+        var unreadable = UnreadableContent.of(head);
         if (unreadable.isPresent()) {
             // Only another version can have read it. Its placeholder must not be delivered and acknowledged.
-            discard(message);
             throw new IllegalStateException("cannot read a message of another shard: "
                     + unreadable.get().reason());
         }
-        return message;
+        if (!isLarge) {
+            return head;
+        }
+        var id = storage.generateID();
+        try (var in = file.open()) {
+            files.store(id, in);
+        }
+        return withoutFile(storage, id, head).toMessage();
     }
 
     private Message decodeRecord(StorageManager storage) {
@@ -141,6 +152,11 @@ public final class EncodedMessage {
 
     public static EncodedMessage readFrom(DataInputStream in) throws IOException {
         return new EncodedMessage(in.readBoolean(), BinaryFormat.readBytes(in), BinaryFormat.readBytes(in));
+    }
+
+    /** Puts the body of a large message where its storage manager looks for it. */
+    public interface FileSink {
+        void store(long messageId, InputStream content) throws IOException;
     }
 
     private interface FileSource {

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.RelativeDelay;
 import io.quorummq.core.artemis.message.convert.StoredBody;
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param dueMillis the scheduled delivery time, or 0
  * @param isDelayRelative whether that time was computed on the clock of the shard that has the outbox
  * @param deadLetterOf the address at which the message was dead-lettered or expired, or an empty string
- * @param hops the {@link HopCount} before this envelope, which is stored only if it is not 0
+ * @param hops the {@link HopCount} before this envelope, which is stored only if it or the next field is set
+ * @param connectionId the producer's connection, for {@code noLocal}, or an empty string; an AMQP message does not encode it
  */
 @SuppressWarnings("EnumOrdinal") // ForwardMode documents that its order is stored.
 record Envelope(
@@ -38,15 +42,17 @@ record Envelope(
         boolean isDelayRelative,
         String deadLetterOf,
         EncodedMessage message,
-        int hops) {
+        int hops,
+        String connectionId) {
     private static final int HEADER_BYTES = 256;
+    private static final int CONNECTION_ID_LENGTH_MAX = 16 << 10;
 
     /**
      * Wraps a message that is being routed.
      *
      * @param isExtraCopy whether a divert has made it in addition to the original, so that it is no dead letter itself
      */
-    static Envelope of(Message message, RoutingContext context, boolean isExtraCopy) throws Exception {
+    static Envelope of(Message message, RoutingContext context, boolean isExtraCopy, FeatureLevel level) throws Exception {
         var session = context.getServerSession();
         var mark = ForwardMode.markOf(message)
                 .orElseGet(() -> new ForwardMode.Mark(
@@ -63,7 +69,19 @@ record Envelope(
                 RelativeDelay.isScheduled(message),
                 Objects.toString(origin, ""),
                 EncodedMessage.referringTo(message),
-                HopCount.of(context.getTransaction()));
+                HopCount.of(context.getTransaction()),
+                level.allows(FeatureLevel.FORWARDED_CONNECTION_ID) ? connectionIdOf(message) : "");
+    }
+
+    private static String connectionIdOf(Message message) {
+        var id = message instanceof AMQPMessage amqp ? amqp.getConnectionID() : null;
+        return id == null || id.length() > CONNECTION_ID_LENGTH_MAX ? "" : id;
+    }
+
+    /** Works like {@link EncodedMessage#decode}. */
+    Message decode(StorageManager storage) throws Exception {
+        var decoded = message.decode(storage);
+        return connectionId.isEmpty() ? decoded : decoded.setConnectionID(connectionId);
     }
 
     /** A session leaves the queue's name only in the message, and the owner needs it to create a missing queue. */
@@ -74,7 +92,7 @@ record Envelope(
 
     Envelope redirectedTo(SimpleString other, EncodedMessage changed) {
         return new Envelope(
-                mark, other, routing, deduplicates, dueMillis, isDelayRelative, deadLetterOf, changed, hops);
+                mark, other, routing, deduplicates, dueMillis, isDelayRelative, deadLetterOf, changed, hops, connectionId);
     }
 
     ForwardMode mode() {
@@ -103,8 +121,11 @@ record Envelope(
             out.writeBoolean(isDelayRelative);
             out.writeUTF(deadLetterOf);
             message.writeTo(out);
-            if (hops > 0) {
+            if (hops > 0 || !connectionId.isEmpty()) {
                 out.writeInt(hops);
+            }
+            if (!connectionId.isEmpty()) {
+                out.writeUTF(connectionId);
             }
         });
     }
@@ -137,7 +158,8 @@ record Envelope(
                         in.readBoolean(),
                         in.readUTF(),
                         EncodedMessage.readFrom(in),
-                        in.available() > 0 ? in.readInt() : 0));
+                        in.available() > 0 ? in.readInt() : 0,
+ in.available() > 0 ? in.readUTF() : ""));
     }
 
     /**

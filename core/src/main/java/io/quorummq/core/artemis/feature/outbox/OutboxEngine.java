@@ -70,7 +70,7 @@ public final class OutboxEngine implements SendStep.Provider {
         this.receiver = new BatchReceiver(
                 server, owners, new BatchDelivery.Factory(server, context, policy, repeatedSends, destinations));
         this.messageBytesMax = Math.min(MESSAGE_BYTES_MAX, context.budget().nodeHeapBytes() / HEAP_DIVISOR);
-        this.routing = new RemoteRouting(server, owners, outboxes, messageBytesMax, context.clock());
+        this.routing = new RemoteRouting(server, owners, outboxes, messageBytesMax, context.clock(), context.level());
         owners.beforeRanges(routing::install);
     }
 

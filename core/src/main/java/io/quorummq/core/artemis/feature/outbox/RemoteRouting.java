@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.AddressLookups;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.InternalQueues;
@@ -52,6 +53,7 @@ final class RemoteRouting implements SendStep {
     private final OutboxRegistry outboxes;
     private final long messageBytesMax;
     private final InstantSource clock;
+    private final FeatureLevel level;
     private volatile boolean isInstalled;
 
     RemoteRouting(
@@ -59,12 +61,13 @@ final class RemoteRouting implements SendStep {
             TenantResolver owners,
             OutboxRegistry outboxes,
             long messageBytesMax,
-            InstantSource clock) {
+            InstantSource clock, FeatureLevel level) {
         this.server = server;
         this.owners = owners;
         this.outboxes = outboxes;
         this.messageBytesMax = messageBytesMax;
         this.clock = clock;
+        this.level = level;
     }
 
     /** Makes the post office report {@link RemoteBindings}. */
@@ -127,7 +130,7 @@ final class RemoteRouting implements SendStep {
                         + " bytes; allowed for an address on another shard: " + messageBytesMax
                         + ". Send it with a credential that has --near for this address");
             }
-            var envelope = Envelope.of(message, context, isExtraCopy(message, routing));
+            var envelope = Envelope.of(message, context, isExtraCopy(message, routing), level);
             var outbox = outboxes.reserve(address);
             outbox.store(envelope, clock.millis(), tx);
             context.addQueue(outbox.queue().getAddress(), outbox.queue());

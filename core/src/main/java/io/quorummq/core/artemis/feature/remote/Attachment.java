@@ -36,12 +36,12 @@ final class Attachment {
     }
 
     /** Counts a delivery. Returns false if it was sent before a recall, which has taken it back. */
-    boolean accept(Frame.Deliver delivery) {
-        if (delivery.recalls() != recalls) {
+    boolean accept(int seenRecalls, int bytes) {
+        if (seenRecalls != recalls) {
             return false;
         }
         receivedMessages++;
-        receivedBytes += delivery.message().size();
+        receivedBytes += bytes;
         isAtEnd = false;
         return true;
     }

@@ -162,24 +162,30 @@ final class ProxyFeed {
         waitingBytes = 0;
     }
 
+    /** Runs on the link's executor, which confirms a packet only when its large bodies have left the heap. */
     void onDelivery(Attachment source, Frame.Deliver delivery) {
+        ProxyReference ref;
+        try {
+            var message = client.shared().files().decode(source.owner().link(), delivery);
+            ref = new ProxyReference(message, queue, source, delivery);
+            ref.retain(memory);
+        } catch (Exception e) {
+            LOG.warn("Failed to receive a message of queue {} from another shard", queue.getName(), e);
+            execute(() -> {
+                BackgroundTasks.logFailure(attachments.close(), "closing a consumer on another shard");
+                client.disconnect("a delivery from queue " + queue.getName() + " has failed");
+            });
+            return;
+        }
+        var recalls = delivery.recalls();
         execute(() -> {
-            if (!attachments.all().contains(source) || !source.accept(delivery)) {
-                return;
-            }
-            try {
-                var message =
-                        delivery.message().decodeKeepingId(context.server().getStorageManager());
-                var ref = new ProxyReference(message, queue, source, delivery);
-                ref.retain(memory);
+            if (attachments.all().contains(source) && source.accept(recalls, ref.bytes())) {
                 waiting.add(ref);
                 waitingBytes += ref.bytes();
                 hasReportedEnd = false;
                 prompt();
-            } catch (Exception e) {
-                LOG.warn("Failed to receive a message of queue {} from another shard", queue.getName(), e);
-                BackgroundTasks.logFailure(attachments.close(), "closing a consumer on another shard");
-                client.disconnect("a delivery from queue " + queue.getName() + " has failed");
+            } else {
+                ref.free(memory);
             }
         });
     }

@@ -6,7 +6,6 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.core.thread.LazyWakeupThreadPool;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +39,7 @@ final class RemoteClient {
     private volatile boolean isClosed;
 
     /** The components that all clients of an engine use. */
-    record Shared(ProxyLinks links, Decisions decisions, TransitMemory memory) {}
+    record Shared(ProxyLinks links, Decisions decisions, TransitMemory memory, TransitFiles files) {}
 
     RemoteClient(RemoteContext context, Shared shared, RemotingConnection connection, String account) {
         this.context = context;
@@ -77,6 +76,11 @@ final class RemoteClient {
 
     boolean isCore() {
         return connection instanceof CoreRemotingConnection;
+    }
+
+    boolean isOnNetworkThread() {
+        var network = connection.getTransportConnection().getEventLoop();
+        return network != null && network.inEventLoop();
     }
 
     TenantName tenant() {
@@ -134,8 +138,7 @@ final class RemoteClient {
      * request after a reconnect.
      */
     <T> T await(Supplier<CompletableFuture<T>> attempt) throws Exception {
-        var network = connection.getTransportConnection().getEventLoop();
-        var limit = network != null && network.inEventLoop() ? Duration.ZERO : WAIT_MAX;
+        var limit = isOnNetworkThread() ? Duration.ZERO : WAIT_MAX;
         var begun = System.nanoTime();
         while (true) {
             try {
@@ -159,9 +162,7 @@ final class RemoteClient {
     static <T> T block(RemoteContext context, CompletableFuture<T> result) throws Exception {
         Callable<T> wait = () -> result.get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         try {
-            return !result.isDone() && context.server().getThreadPool() instanceof LazyWakeupThreadPool pool
-                    ? pool.withExtraThread(wait)
-                    : wait.call();
+            return result.isDone() ? wait.call() : context.withExtraThread(wait);
         } catch (TimeoutException e) {
             throw new ShardUnavailableException("another shard did not respond within " + WAIT_MAX.toSeconds() + " s");
         } catch (ExecutionException e) {

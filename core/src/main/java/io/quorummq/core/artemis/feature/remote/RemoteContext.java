@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import org.apache.activemq.artemis.utils.ActiveMQThreadPoolExecutor;
+import java.util.concurrent.Callable;
+import io.quorummq.core.thread.LazyWakeupThreadPool;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
@@ -161,6 +164,27 @@ final class RemoteContext {
         } else {
             step.run();
         }
+    }
+
+    /** Waits for another shard, and lets the engine's pool grow meanwhile, because the response needs one of its threads. */
+    <T> T withExtraThread(Callable<T> wait) throws Exception {
+        if (server.getThreadPool() instanceof LazyWakeupThreadPool pool) {
+            return pool.withExtraThread(wait);
+        }
+        if (!(server.getThreadPool() instanceof ActiveMQThreadPoolExecutor pool)) {
+            return wait.call(); // The pool has no limit.
+        }
+        resize(pool, 1);
+        try {
+            execute(() -> {}); // Only a new task starts a thread, which then takes the queued ones.
+            return wait.call();
+        } finally {
+            resize(pool, -1);
+        }
+    }
+
+    private synchronized void resize(ActiveMQThreadPoolExecutor pool, int change) {
+        pool.setMaximumPoolSize(pool.getMaximumPoolSize() + change);
     }
 
     void execute(Runnable task) {

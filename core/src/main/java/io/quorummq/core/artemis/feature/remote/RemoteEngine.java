@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import java.util.function.Supplier;
+import java.nio.file.Path;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
@@ -52,15 +54,17 @@ public final class RemoteEngine implements EnginePart {
             EngineContext engine,
             TenantResolver owners,
             DeferredResponses responses,
-            UnconvertibleMessageHandler unconvertible) {
+            UnconvertibleMessageHandler unconvertible,
+            Supplier<Path> transitDirectory) {
         this.context = new RemoteContext(server, engine, owners, responses, (self, request) -> receive(request));
         this.unconvertible = unconvertible;
         this.branches = new Branches(context);
         this.decisions = new Decisions(context);
         var bytes = engine.budget().bytes(MemoryBudget.Share.MESSAGES_IN_TRANSIT);
         this.shared = new RemoteClient.Shared(
-                new ProxyLinks(context, this::startChecks), decisions, new TransitMemory(bytes - bytes / REPLY_PARTS));
-        this.replies = new RemoteReplies(context, new TransitMemory(bytes / REPLY_PARTS));
+                new ProxyLinks(context, this::startChecks), decisions, new TransitMemory(bytes - bytes / REPLY_PARTS),
+ new TransitFiles(transitDirectory, () -> server.getStorageManager().generateID()));
+        this.replies = new RemoteReplies(context, new ReplyWindow(context, bytes / REPLY_PARTS));
     }
 
     @Override
@@ -247,5 +251,10 @@ public final class RemoteEngine implements EnginePart {
         context.stop();
         shared.links().close();
         served.values().forEach(owner -> owner.link().close());
+    }
+
+    /** Deletes the local files of the messages in transit. Must be called when no delivery can read them anymore. */
+    public void deleteFiles() {
+        shared.files().deleteAll();
     }
 }

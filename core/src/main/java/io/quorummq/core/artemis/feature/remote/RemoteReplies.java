@@ -38,7 +38,7 @@ final class RemoteReplies {
     private static final Duration TRUSTED_MAX = Duration.ofSeconds(1);
 
     private final RemoteContext context;
-    private final TransitMemory memory;
+    private final ReplyWindow memory;
     private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
     private final Map<String, Place> places = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -69,7 +69,7 @@ final class RemoteReplies {
         }
     }
 
-    RemoteReplies(RemoteContext context, TransitMemory memory) {
+    RemoteReplies(RemoteContext context, ReplyWindow memory) {
         this.context = context;
         this.memory = memory;
     }
@@ -116,12 +116,27 @@ final class RemoteReplies {
             Message message,
             @Nullable Transaction tx)
             throws Exception {
-        EncodedMessage encoded;
+        var size = message.getWholeMessageSize();
         try {
-            encoded = message.isLargeMessage() ? readInTurn(address, message) : read(address, message);
+            requireSize(address, size);
+            memory.enter(client, size);
+            try {
+                sendAdmitted(client, address, routing, EncodedMessage.of(message), tx);
+            } finally {
+                memory.add(-size);
+            }
         } finally {
             EncodedMessage.discard(message);
         }
+    }
+
+    private void sendAdmitted(
+            RemoteClient client,
+            SimpleString address,
+            @Nullable RoutingType routing,
+            EncodedMessage encoded,
+            @Nullable Transaction tx)
+            throws Exception {
         var place = places.get(address.toString());
         if (place == null) {
             throw new ActiveMQNonExistentQueueException("temporary queue " + address + " no longer exists");
@@ -152,25 +167,11 @@ final class RemoteReplies {
                 .handle((done, failure) -> onSent(address, message, failure));
     }
 
-    /** A reply counts only once it has been read, so all producers could otherwise find room and load their files at once. */
-    private synchronized EncodedMessage readInTurn(SimpleString address, Message message) throws Exception {
-        return read(address, message);
-    }
-
-    private EncodedMessage read(SimpleString address, Message message) throws Exception {
-        requireRoom(address, message);
-        return EncodedMessage.of(message);
-    }
-
-    private void requireRoom(SimpleString address, Message message) throws ActiveMQException {
+    private void requireSize(SimpleString address, long bytes) throws ActiveMQException {
         var bytesMax = context.outboxes().messageBytesMax();
-        if (message.getWholeMessageSize() > bytesMax) {
-            throw new SendRejectedException("the message to " + address + " has " + message.getWholeMessageSize()
+        if (bytes > bytesMax) {
+            throw new SendRejectedException("the message to " + address + " has " + bytes
                     + " bytes; allowed for an address on another shard: " + bytesMax);
-        }
-        if (memory.isFull()) {
-            throw new ActiveMQAddressFullException("cannot send to " + address + ": " + memory.bytes()
-                    + " bytes are on their way to temporary queues of other shards; allowed: " + memory.bytesMax());
         }
     }
 

@@ -24,7 +24,4 @@ final class TransitMemory {
         return bytes.get();
     }
 
-    long bytesMax() {
-        return bytesMax;
-    }
 }

@@ -43,7 +43,7 @@ public final class MemoryAlarmRule {
             throw new SendRejectedException(
                     "Message to " + message.getAddress() + " rejected because " + alarm.reason());
         }
-        IncomingFlowControl.throttle(session);
+        IncomingFlowControl.throttle(session.getRemotingConnection());
     }
 
     /** Admits a CMQ request that sends the given number of bytes, or rejects it with an error that callers retry. */

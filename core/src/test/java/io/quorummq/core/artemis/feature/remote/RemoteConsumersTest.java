@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import jakarta.jms.DeliveryMode;
+import java.util.concurrent.TimeUnit;
+import java.util.Arrays;
+import java.io.File;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -56,6 +61,7 @@ public final class RemoteConsumersTest {
     private static final EngineSettings SMALL_HEAP = EngineSettings.of(Map.of(), new MemoryBudget(64 << 20));
 
     private static LinkedShards shards;
+    private static Path transit;
 
     enum Protocol {
         CORE,
@@ -64,6 +70,7 @@ public final class RemoteConsumersTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
+        transit = directory.resolve("shard-0/data/transit");
         shards = LinkedShards.start(
                 directory,
                 home -> TestEngine.with(home, "<max-delivery-attempts>3</max-delivery-attempts>", SMALL_HEAP),
@@ -82,6 +89,7 @@ public final class RemoteConsumersTest {
     void nothingStaysInTransit() {
         eventually(() ->
                 assertThat(shards.shard(0).engine().remote().transitBytes()).isZero());
+        eventually(() -> assertThat(filesInTransit()).isEmpty());
     }
 
     @ParameterizedTest
@@ -239,7 +247,83 @@ public final class RemoteConsumersTest {
                     .isInstanceOf(InvalidSelectorException.class);
         }
         awaitCount(1, name, 1);
-        eventually(() -> assertThat(shards.shard(0).largeBodies()).isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void subscribersShareOneLocalFileOfALargeMessage(Protocol protocol) throws Exception {
+        var large = "x".repeat(400_000);
+        try (var connection = connect(protocol)) {
+            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var topic = session.createTopic("far.fan-out." + protocol);
+            var subscribers = List.of(session.createConsumer(topic), session.createConsumer(topic));
+            session.createProducer(topic).send(session.createTextMessage(large));
+
+            for (var subscriber : subscribers) {
+                assertThat(texts(subscriber, 1)).containsExactly(large);
+            }
+
+            assertThat(filesInTransit()).hasSize(2);
+            assertThat(Files.isSameFile(filesInTransit().get(0), filesInTransit().get(1))).isTrue();
+            eventually(() -> assertThat(shards.shard(0).largeBodies()).isEmpty());
+        }
+    }
+
+    private static List<Path> filesInTransit() throws IOException {
+        if (!Files.exists(transit)) {
+            return List.of();
+        }
+        try (var engines = Files.list(transit)) {
+            return engines.flatMap(own -> Arrays.stream(own.toFile().listFiles())).map(File::toPath).toList();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noLocalSubscriberGetsOnlyTheMessagesOfOtherConnections(Protocol protocol) throws Exception {
+        try (var connection = connect(protocol);
+                var other = connect(protocol)) {
+            var session = connection.createSession();
+            var topic = session.createTopic("far.no-local." + protocol);
+            var subscriber = session.createConsumer(topic, null, true);
+
+            session.createProducer(topic).send(session.createTextMessage("own"));
+            session.createProducer(topic).send(session.createTextMessage("x".repeat(400_000)));
+            other.createSession().createProducer(topic).send(session.createTextMessage("other"));
+
+            assertThat(texts(subscriber, 1)).containsExactly("other");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void burstOfRepliesWaitsForASlowLink(Protocol protocol) throws Exception {
+        var port = shards.shard(1).port();
+        ConnectionFactory factory = protocol == Protocol.CORE
+                ? new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port)
+                : new JmsConnectionFactory("amqp://127.0.0.1:" + port);
+        var slow = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+        var fast = shards.network;
+        shards.network = (from, to, request, deliver) ->
+                CompletableFuture.runAsync(() -> {}, slow).thenCompose(delayed -> deliver.get());
+        try (var requester = connect(protocol);
+                var replier = factory.createConnection("replier", "key")) {
+            var asking = requester.createSession();
+            var replyTo = asking.createTemporaryQueue();
+            var replies = asking.createConsumer(replyTo);
+            var answering = replier.createSession();
+            var producer = answering.createProducer(replyTo);
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            var bodies = ForwardingShards.numbered("x".repeat(40_000), 100);
+
+            for (var body : bodies) {
+                producer.send(answering.createTextMessage(body));
+            }
+
+            assertThat(texts(replies, bodies.size()).equals(bodies)).isTrue();
+        } finally {
+            shards.network = fast;
+        }
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.commit;
 
+import java.util.Optional;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
@@ -93,18 +94,18 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
         return ((PostOfficeImpl) postOffice).getDuplicateIDCaches();
     }
 
-    private DuplicateIDCache window(SimpleString address) {
+    private Optional<DuplicateIDCache> window(SimpleString address) {
         if (isRemote.test(address.toString())) {
-            return DuplicateIDCaches.inMemory(address, 0);
+            return Optional.empty();
         }
         var configuration = server.getConfiguration();
         var own = server.getAddressSettingsRepository()
                 .getMatch(address.toString())
                 .getIDCacheSize();
         var size = own == null ? configuration.getIDCacheSize() : own;
-        return configuration.isPersistIDCache() && size > 0
+        return Optional.of(configuration.isPersistIDCache() && size > 0
                 ? new DuplicateIdWindow(address, size, server.getStorageManager(), memory)
-                : DuplicateIDCaches.inMemory(address, size);
+                : DuplicateIDCaches.inMemory(address, size));
     }
 
     /**

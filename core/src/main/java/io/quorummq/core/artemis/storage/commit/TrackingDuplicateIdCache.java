@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.commit;
 
+import org.apache.activemq.artemis.core.postoffice.impl.DuplicateIDCaches;
+import java.util.Optional;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -14,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 final class TrackingDuplicateIdCache implements DuplicateIDCache {
     private final SimpleString address;
     private final PendingDuplicateIds pending;
-    private final Supplier<DuplicateIDCache> maker;
+    private final Supplier<Optional<DuplicateIDCache>> maker;
     private volatile @Nullable DuplicateIDCache made;
 
     /**
      * Creates the wrapper.
      *
      * @param made the cache that Artemis has already created, or null
-     * @param maker creates the cache on first use
+     * @param maker creates the cache on first use, or none while another shard owns the address
      */
     TrackingDuplicateIdCache(
             SimpleString address,
             PendingDuplicateIds pending,
             @Nullable DuplicateIDCache made,
-            Supplier<DuplicateIDCache> maker) {
+            Supplier<Optional<DuplicateIDCache>> maker) {
         this.address = address;
         this.pending = pending;
         this.made = made;
@@ -40,12 +42,9 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
     }
 
     private synchronized DuplicateIDCache createWindow() {
-        var known = made;
-        if (known == null) {
-            known = maker.get();
-            made = known;
-        }
-        return known;
+        var known = Optional.ofNullable(made).or(maker);
+        made = known.orElse(null);
+        return known.orElseGet(() -> DuplicateIDCaches.inMemory(address, 0));
     }
 
     /**

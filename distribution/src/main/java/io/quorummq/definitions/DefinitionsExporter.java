@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * cluster.
  */
 public final class DefinitionsExporter {
+    private static final String MQTT_STATE_PREFIX = "$sys.mqtt.";
     private static final Map<String, String> WITH_CONFIGURED = Map.of("withConfigured", "1");
 
     private final CmqClient client;
@@ -88,7 +89,10 @@ public final class DefinitionsExporter {
                 if (queue.is("governed")) {
                     members.putAll(attributes(queue.text("queueName")));
                 }
-                definitions.put(Definition.of(DefinitionSection.QUEUES, members), Usage.of(queue));
+                var isMqttState = queue.text("queueName").startsWith(MQTT_STATE_PREFIX);
+                definitions.put(
+                        Definition.of(DefinitionSection.QUEUES, members),
+                        isMqttState ? new Usage(queue.number("messages"), Usage.Owner.BROKER) : Usage.of(queue));
             }
         }
     }

@@ -11,7 +11,7 @@ record Usage(long messages, Owner owner) {
         DEFINITIONS,
         /** {@code broker.xml} or the live settings declare it or send messages to it. */
         CONFIGURATION,
-        /** No action can delete it, as with the pattern of a wildcard subscription. */
+        /** It is state of the broker, such as a retained message or the pattern of a wildcard subscription. */
         BROKER,
         /** The leader is too old to tell. */
         UNKNOWN

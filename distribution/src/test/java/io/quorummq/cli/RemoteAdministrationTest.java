@@ -194,6 +194,7 @@ final class RemoteAdministrationTest {
                 jms.createSharedDurableConsumer(jms.createTopic("prices"), "reader")
                         .close();
                 jms.createConsumer(jms.createTopic("news.#"));
+                jms.createProducer().send(jms.createQueue("$sys.mqtt.retain.state"), "on");
 
                 assertThat(own.withInput("{\"format\": 1, \"queues\": [], \"topics\": []}")
                                 .out("definitions import - --delete --yes")

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import java.time.Duration;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
@@ -89,6 +90,13 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     void start() {
         session.outgoing().released().forEach(this::sendRelease);
         writer.afterWrites(this::resume);
+    }
+
+    /** Artemis would leave the client connected without its subscription, which a reconnect restores. */
+    @Override
+    public void disconnect(ServerConsumer consumer, String reason) {
+        super.disconnect(consumer, reason);
+        writer.disconnect(MQTTReasonCodes.ADMINISTRATIVE_ACTION, reason, Duration.ZERO);
     }
 
     void pause() {

@@ -56,6 +56,19 @@ public final class MqttDeliveryTest {
     }
 
     @Test
+    void subscriberWhoseQueueIsDeletedIsDisconnectedAndResumes() throws Exception {
+        var subscriber = mqtt.connect(persistent(MQTT_5, "robbed"));
+        subscriber.subscribe("commands", 1);
+
+        mqtt.engine.server().destroyQueue(SimpleString.of("robbed.commands"), null, false, true, false);
+
+        assertThat(subscriber.disconnectReason()).contains("robbed.commands");
+        subscriber = mqtt.connect(persistent(MQTT_5, "robbed"));
+        mqtt.connect().publish("commands", "after");
+        assertThat(subscriber.take()).isEqualTo("after");
+    }
+
+    @Test
     void repeatedQos2PublishIsStoredOnceAndReleasedIdIsReusable() throws Exception {
         var subscriber = mqtt.connect(persistent(MQTT_3_1_1, "in-subscriber"));
         subscriber.subscribe("in", 1);

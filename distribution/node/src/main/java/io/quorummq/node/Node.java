@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import io.quorummq.core.artemis.storage.Storage;
-import io.quorummq.core.file.FileTrees;
 import io.quorummq.admin.Health;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
@@ -12,7 +10,9 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;

@@ -54,8 +54,9 @@ public final class RestoreCommand implements Runnable {
             names = "--indexes",
             paramLabel = "INDEX",
             split = ",",
-            description = "With --until, the last log entry of each shard, separated by commas, as printed by the first node's restore."
-                    + " The restore gives exactly the same state, or fails")
+            description =
+                    "With --until, the last log entry of each shard, separated by commas, as printed by the first node's restore."
+                            + " The restore gives exactly the same state, or fails")
     private List<Long> indexes = new ArrayList<>();
 
     @Spec

@@ -74,7 +74,8 @@ record ArchiveReplay(List<ArchiveSegment> segments, int endOffset, ArchivePositi
             }
         });
         if (!end.isCoveredBy(reached)) {
-            throw new IOException("failed to replay " + lastSegment().directory() + ": " + failure.orElse("a segment has changed"));
+            throw new IOException(
+                    "failed to replay " + lastSegment().directory() + ": " + failure.orElse("a segment has changed"));
         }
         return reached;
     }

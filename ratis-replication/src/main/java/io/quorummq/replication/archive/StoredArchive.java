@@ -202,7 +202,9 @@ final class StoredArchive {
             this.isFarEnough = isFarEnough;
             this.fromMax = target.millis();
             cursor = new ReplayCursor(
-                    path.indexes(), path.lastWrites(), base -> target.includes(base) && defectOf(base).isEmpty());
+                    path.indexes(),
+                    path.lastWrites(),
+                    base -> target.includes(base) && defectOf(base).isEmpty());
             fromMillis = path.fromMillis();
         }
 

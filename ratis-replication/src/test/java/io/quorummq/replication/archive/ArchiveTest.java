@@ -287,7 +287,9 @@ final class ArchiveTest {
     }
 
     private List<String> warnings(long millis, Long... indexes) throws IOException {
-        return points(() -> {}).at(Instant.ofEpochMilli(millis), List.of(indexes)).warnings();
+        return points(() -> {})
+                .at(Instant.ofEpochMilli(millis), List.of(indexes))
+                .warnings();
     }
 
     @Test

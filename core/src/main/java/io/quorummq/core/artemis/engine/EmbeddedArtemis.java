@@ -218,7 +218,13 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         sendPolicy,
                         server.repeatedSends(),
                         settings.limits().max(ResourceLimit.QUEUES)),
-                new RemoteEngine(server, context, security.owners(), server.answers(), server.unreadable(), server::transitDirectory),
+                new RemoteEngine(
+                        server,
+                        context,
+                        security.owners(),
+                        server.answers(),
+                        server.unreadable(),
+                        server::transitDirectory),
                 new ForeignAddressGuard(server, security.owners()),
                 new ConfigurationReloader(server, context, authorization, configuration));
     }

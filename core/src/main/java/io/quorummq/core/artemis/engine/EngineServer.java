@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import java.nio.file.Path;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
@@ -58,6 +57,7 @@ import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.memory.ConversionMemory;
 import java.io.File;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message;
 
-import org.jspecify.annotations.Nullable;
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
@@ -20,6 +19,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An incoming OpenWire acknowledgement, which names a range of messages in the order in which the application received them.

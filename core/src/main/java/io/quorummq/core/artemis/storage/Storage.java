@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import java.nio.file.Path;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import java.io.File;
+import java.nio.file.Path;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
-import org.apache.activemq.artemis.core.persistence.StorageManager;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.RelativeDelay;
@@ -16,7 +14,9 @@ import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,8 @@ record Envelope(
      *
      * @param isExtraCopy whether a divert has made it in addition to the original, so that it is no dead letter itself
      */
-    static Envelope of(Message message, RoutingContext context, boolean isExtraCopy, FeatureLevel level) throws Exception {
+    static Envelope of(Message message, RoutingContext context, boolean isExtraCopy, FeatureLevel level)
+            throws Exception {
         var session = context.getServerSession();
         var mark = ForwardMode.markOf(message)
                 .orElseGet(() -> new ForwardMode.Mark(
@@ -92,7 +93,16 @@ record Envelope(
 
     Envelope redirectedTo(SimpleString other, EncodedMessage changed) {
         return new Envelope(
-                mark, other, routing, deduplicates, dueMillis, isDelayRelative, deadLetterOf, changed, hops, connectionId);
+                mark,
+                other,
+                routing,
+                deduplicates,
+                dueMillis,
+                isDelayRelative,
+                deadLetterOf,
+                changed,
+                hops,
+                connectionId);
     }
 
     ForwardMode mode() {
@@ -159,7 +169,7 @@ record Envelope(
                         in.readUTF(),
                         EncodedMessage.readFrom(in),
                         in.available() > 0 ? in.readInt() : 0,
- in.available() > 0 ? in.readUTF() : ""));
+                        in.available() > 0 ? in.readUTF() : ""));
     }
 
     /**

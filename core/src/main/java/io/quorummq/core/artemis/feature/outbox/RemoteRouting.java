@@ -61,7 +61,8 @@ final class RemoteRouting implements SendStep {
             TenantResolver owners,
             OutboxRegistry outboxes,
             long messageBytesMax,
-            InstantSource clock, FeatureLevel level) {
+            InstantSource clock,
+            FeatureLevel level) {
         this.server = server;
         this.owners = owners;
         this.outboxes = outboxes;

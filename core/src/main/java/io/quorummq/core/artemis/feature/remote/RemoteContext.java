@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import org.apache.activemq.artemis.utils.ActiveMQThreadPoolExecutor;
-import java.util.concurrent.Callable;
-import io.quorummq.core.thread.LazyWakeupThreadPool;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
@@ -16,11 +13,13 @@ import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Futures;
+import io.quorummq.core.thread.LazyWakeupThreadPool;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -29,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.utils.ActiveMQThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import java.util.function.Supplier;
-import java.nio.file.Path;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
@@ -13,6 +11,7 @@ import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.memory.MemoryBudget;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.remoting.impl.invm.InVMConnection;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
@@ -62,8 +62,11 @@ public final class RemoteEngine implements EnginePart {
         this.decisions = new Decisions(context);
         var bytes = engine.budget().bytes(MemoryBudget.Share.MESSAGES_IN_TRANSIT);
         this.shared = new RemoteClient.Shared(
-                new ProxyLinks(context, this::startChecks), decisions, new TransitMemory(bytes - bytes / REPLY_PARTS),
- new TransitFiles(transitDirectory, () -> server.getStorageManager().generateID()));
+                new ProxyLinks(context, this::startChecks),
+                decisions,
+                new TransitMemory(bytes - bytes / REPLY_PARTS),
+                new TransitFiles(
+                        transitDirectory, () -> server.getStorageManager().generateID()));
         this.replies = new RemoteReplies(context, new ReplyWindow(context, bytes / REPLY_PARTS));
     }
 

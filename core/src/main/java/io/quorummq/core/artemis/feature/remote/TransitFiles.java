@@ -134,7 +134,8 @@ final class TransitFiles extends NullStorageManager {
     public void deleteLargeMessageBody(LargeServerMessage large) {
         var id = large.getMessageID();
         synchronized (this) {
-            users.computeIfPresent(bodies.remove(id), (body, others) -> others.remove(id) && others.isEmpty() ? null : others);
+            users.computeIfPresent(
+                    bodies.remove(id), (body, others) -> others.remove(id) && others.isEmpty() ? null : others);
         }
         try {
             Files.deleteIfExists(fileOf(id));

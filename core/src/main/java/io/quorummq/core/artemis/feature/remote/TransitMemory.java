@@ -23,5 +23,4 @@ final class TransitMemory {
     long bytes() {
         return bytes.get();
     }
-
 }

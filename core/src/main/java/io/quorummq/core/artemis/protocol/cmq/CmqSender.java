@@ -57,7 +57,9 @@ final class CmqSender {
         checkCapacity(queue, rules, messages);
         var ids = newIds(messages.size());
         // A divert makes its copy before the filter rejects a message.
-        var tx = messages.size() == 1 && queue.getFilter() == null ? null : new TransactionImpl(server.getStorageManager());
+        var tx = messages.size() == 1 && queue.getFilter() == null
+                ? null
+                : new TransactionImpl(server.getStorageManager());
         return store(queue, messages, ids, ids, tx);
     }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
-import java.time.Duration;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
@@ -11,6 +10,7 @@ import io.quorummq.core.artemis.feature.remote.MqttShards;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.DeferredWriter;
 import io.quorummq.core.artemis.message.convert.EncodingFailures;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;

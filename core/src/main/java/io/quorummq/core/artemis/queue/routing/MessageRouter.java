@@ -312,7 +312,9 @@ public final class MessageRouter implements SendStep {
     }
 
     private boolean isRedirectedByArtemis(Routing routing) {
-        var isDirect = routing.origin == Origin.MOVE || routing.dropsQueueName || (routing.only != null && routing.origin != Origin.RETRY);
+        var isDirect = routing.origin == Origin.MOVE
+                || routing.dropsQueueName
+                || (routing.only != null && routing.origin != Origin.RETRY);
         return !isDirect && !routing.isRedirected && !routing.isReplaced && targets.redirects(routing.address);
     }
 

@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security.xa;
 
-import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
-import org.apache.activemq.artemis.core.server.impl.RefsOperation;
-import org.apache.activemq.artemis.core.server.MessageReference;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
 import io.netty.util.AttributeKey;
@@ -14,6 +9,7 @@ import io.quorummq.core.artemis.message.OpenWireAck;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,9 +19,13 @@ import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.RefsOperation;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Corrects the commands of an OpenWire connection that resumes, joins or interleaves XA branches.
@@ -78,7 +78,8 @@ public final class OpenWireBranches {
         });
     }
 
-    private void onTransaction(Object command, Xid xid, @Nullable Transaction branch) throws ReflectiveOperationException {
+    private void onTransaction(Object command, Xid xid, @Nullable Transaction branch)
+            throws ReflectiveOperationException {
         var type = (byte) call(command, "getType");
         var id = UUID.nameUUIDFromBytes(XaOwnerRegistry.key(xid).getBytes(StandardCharsets.UTF_8));
         if (type == BEGIN) {
@@ -120,7 +121,9 @@ public final class OpenWireBranches {
                 ref.incrementDeliveryCount();
                 consumer.backToDelivering(ref);
                 var classic = consumer.getProtocolData();
-                classic.getClass().getMethod("addRolledback", MessageReference.class).invoke(classic, ref);
+                classic.getClass()
+                        .getMethod("addRolledback", MessageReference.class)
+                        .invoke(classic, ref);
             }
         }
     }
@@ -155,7 +158,8 @@ public final class OpenWireBranches {
     }
 
     /** @param isOutcomeMissed whether the consumer may not learn the outcome; a BEGIN does not name its session */
-    private record Range(List<ServerConsumer> consumers, Object first, int count, Transaction branch, boolean isOutcomeMissed) {
+    private record Range(
+            List<ServerConsumer> consumers, Object first, int count, Transaction branch, boolean isOutcomeMissed) {
         Range afterBegin() {
             var isComplete = branch.getState() == Transaction.State.COMMITTED
                     || branch.getState() == Transaction.State.ROLLEDBACK;

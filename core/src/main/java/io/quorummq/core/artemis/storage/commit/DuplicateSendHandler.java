@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.commit;
 
-import java.util.Optional;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
@@ -103,9 +103,10 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
                 .getMatch(address.toString())
                 .getIDCacheSize();
         var size = own == null ? configuration.getIDCacheSize() : own;
-        return Optional.of(configuration.isPersistIDCache() && size > 0
-                ? new DuplicateIdWindow(address, size, server.getStorageManager(), memory)
-                : DuplicateIDCaches.inMemory(address, size));
+        return Optional.of(
+                configuration.isPersistIDCache() && size > 0
+                        ? new DuplicateIdWindow(address, size, server.getStorageManager(), memory)
+                        : DuplicateIDCaches.inMemory(address, size));
     }
 
     /**

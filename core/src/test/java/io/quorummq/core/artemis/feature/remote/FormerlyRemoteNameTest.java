@@ -2,8 +2,9 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import io.quorummq.core.artemis.engine.TestEngine;
+
 import io.quorummq.core.artemis.engine.LinkedShards;
+import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -20,8 +21,8 @@ final class FormerlyRemoteNameTest {
         try (var shards = LinkedShards.start(directory, TestEngine::inMemory, "far")) {
             var near = shards.shard(0);
             send(near, List.of("forwarded"));
-            RemoteConsumersTest.eventually(
-                    () -> assertThat(shards.shard(1).counts("far.orders").active()).isOne());
+            RemoteConsumersTest.eventually(() ->
+                    assertThat(shards.shard(1).counts("far.orders").active()).isOne());
 
             TestRanges.store(near.broker().tenants().orElseThrow(), new Tenant(TenantName.DEFAULT, Map.of(), 1, 0));
             send(near, List.of("local", "local"));

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.artemis.engine.LinkedShards;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
-import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;

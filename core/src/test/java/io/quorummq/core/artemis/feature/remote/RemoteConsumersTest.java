@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import jakarta.jms.DeliveryMode;
-import java.util.concurrent.TimeUnit;
-import java.util.Arrays;
-import java.io.File;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,6 +16,7 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.InvalidSelectorException;
@@ -28,15 +24,19 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
@@ -264,7 +264,9 @@ public final class RemoteConsumersTest {
             }
 
             assertThat(filesInTransit()).hasSize(2);
-            assertThat(Files.isSameFile(filesInTransit().get(0), filesInTransit().get(1))).isTrue();
+            assertThat(Files.isSameFile(
+                            filesInTransit().get(0), filesInTransit().get(1)))
+                    .isTrue();
             eventually(() -> assertThat(shards.shard(0).largeBodies()).isEmpty());
         }
     }
@@ -274,7 +276,9 @@ public final class RemoteConsumersTest {
             return List.of();
         }
         try (var engines = Files.list(transit)) {
-            return engines.flatMap(own -> Arrays.stream(own.toFile().listFiles())).map(File::toPath).toList();
+            return engines.flatMap(own -> Arrays.stream(own.toFile().listFiles()))
+                    .map(File::toPath)
+                    .toList();
         }
     }
 

@@ -41,11 +41,12 @@ public final class AcceptorChecks {
         }
     }
 
-    /** Checks that every auto-start acceptor is open. Called after the server has started. */
+    /** Checks that every acceptor is open that waits for neither an operator nor a lock. Called after the start. */
     public void requireOpen(RemotingService remoting) {
         for (var acceptor : configuration.artemis().getAcceptorConfigurations()) {
             var opened = remoting.getAcceptor(acceptor.getName());
-            if (opened == null || (opened.isAutoStart() && !opened.isStarted())) {
+            if (opened == null
+                    || (opened.isAutoStart() && acceptor.getLockCoordinator() == null && !opened.isStarted())) {
                 throw AcceptorProbe.of(acceptor)
                         .failure()
                         .map(ConfigurationException::new)

@@ -58,7 +58,7 @@ final class QualifiedQueuesTest {
             </multicast></address>
             <address name="work"><anycast><queue name="jobs"/><queue name="chores"/></anycast></address>
             <address name="bank"><anycast><queue name="desk"/><queue name="vault"/></anycast></address>
-            <address name="audited"><anycast><queue name="ledger"><filter string="AMQPriority > 0"/></queue></anycast></address>
+            <address name="audited"><anycast><queue name="shut" enabled="false"/><queue name="ledger"><filter string="AMQPriority > 0"/></queue></anycast></address>
             <address name="mill"><anycast><queue name="mill"/><queue name="saw"/></anycast></address>
             <address name="audit"><anycast><queue name="audit"/></anycast></address>
             <address name="forms"><anycast><queue name="inbox"/></anycast></address>
@@ -168,6 +168,8 @@ final class QualifiedQueuesTest {
     void divertOfTheAddressCopiesTheMessage() {
         assertThatThrownBy(() -> call("SendMessage queueName=ledger msgBody=rejected priority=0"))
                 .hasMessageContaining("filter is");
+        assertThatThrownBy(() -> call("SendMessage queueName=shut msgBody=rejected"))
+                .hasMessageContaining("4440");
         call("SendMessage queueName=ledger msgBody=x");
 
         assertDrains("ledger", "x");

@@ -137,8 +137,9 @@ public final class RestorePoints {
                     List.of());
         }
         var replays = Stream.concat(toTime.replays().stream(), path.get().replays().stream());
-        var omissions = target.omissionsIn(replays.distinct().toList());
-        return new PointInTimeRestore(cluster, path.get(), target, warnings(toTime, target.millis(), omissions));
+        var warnings = new LinkedHashSet<>(warnings(toTime, target.millis(), path.get().assumptions()));
+        warnings.addAll(target.omissionsIn(replays.distinct().toList()));
+        return new PointInTimeRestore(cluster, path.get(), target, List.copyOf(warnings));
     }
 
     /** Plans the restore of the newest consistent state, with a warning for whatever later data it leaves out. */

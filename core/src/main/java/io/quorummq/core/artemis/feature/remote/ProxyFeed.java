@@ -206,7 +206,7 @@ final class ProxyFeed {
     /** Tells the client that its consumer has ended together with its queue. */
     void reportDeletion() {
         if (consumer != null && !consumer.isClosed()) {
-            consumer.disconnect();
+            consumer.onQueueDeleted();
         }
     }
 

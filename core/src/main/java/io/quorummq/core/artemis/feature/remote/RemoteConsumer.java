@@ -26,6 +26,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
     private final ServerSession session;
     private final Object startLock = new Object();
     private volatile boolean isStarted;
+    private volatile boolean isQueueDeleted;
 
     /** Whether a core client has taken back its credit, as it does after each {@code receive} without prefetch. */
     private volatile boolean isCreditRevoked;
@@ -94,6 +95,15 @@ public final class RemoteConsumer extends ServerConsumerImpl {
                     reason.toString());
             conversionFailure = reason;
         }
+    }
+
+    void onQueueDeleted() {
+        isQueueDeleted = true;
+        disconnect();
+    }
+
+    public boolean isQueueDeleted() {
+        return isQueueDeleted;
     }
 
     /** Runs a task when the delivered messages have been encoded. Only an AMQP link does that later, on its connection's thread. */

@@ -56,10 +56,9 @@ final class CmqSender {
         requireOpen(queue);
         checkCapacity(queue, rules, messages);
         var ids = newIds(messages.size());
-        // A divert makes its copy before the filter rejects a message.
-        var tx = messages.size() == 1 && queue.getFilter() == null
-                ? null
-                : new TransactionImpl(server.getStorageManager());
+        // The copies of diverts and send-to-dla-on-no-route must not outlast a rejection.
+        var mayReject = queue.getFilter() != null || !queue.isEnabled() || queue.isPurgeOnNoConsumers();
+        var tx = messages.size() == 1 && !mayReject ? null : new TransactionImpl(server.getStorageManager());
         return store(queue, messages, ids, ids, tx);
     }
 

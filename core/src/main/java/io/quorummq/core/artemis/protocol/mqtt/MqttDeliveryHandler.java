@@ -43,6 +43,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     /** The maximum size of the messages that are waiting for journal writes before they are sent. */
     private static final long UNSENT_BYTES_MAX = 256 << 10;
 
+    private final ActiveMQServer server;
     private final StorageManager storage;
     private final MqttSessionAccessor artemis;
     private final PacketWriter writer;
@@ -75,6 +76,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
             MqttClientSession session,
             MQTTProtocolManager protocol) {
         super(artemis.session(), artemis.connection(), protocol.getDefaultMaximumInFlightPublishMessages());
+        this.server = server;
         this.storage = server.getStorageManager();
         this.artemis = artemis;
         this.writer = writer;
@@ -96,7 +98,12 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     @Override
     public void disconnect(ServerConsumer consumer, String reason) {
         super.disconnect(consumer, reason);
-        writer.disconnect(MQTTReasonCodes.ADMINISTRATIVE_ACTION, reason, Duration.ZERO);
+        // Artemis gives the same reason when a session stops.
+        if (consumer instanceof RemoteConsumer remote
+                ? remote.isQueueDeleted()
+                : server.locateQueue(consumer.getQueueName()) == null) {
+            writer.disconnect(MQTTReasonCodes.ADMINISTRATIVE_ACTION, reason, Duration.ZERO);
+        }
     }
 
     void pause() {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBACK;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBCOMP;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBREC;
@@ -66,6 +67,8 @@ public final class MqttDeliveryTest {
         subscriber = mqtt.connect(persistent(MQTT_5, "robbed"));
         mqtt.connect().publish("commands", "after");
         assertThat(subscriber.take()).isEqualTo("after");
+        subscriber.send(MqttMessageBuilders.disconnect().build());
+        assertThat(subscriber.read()).as("the response to a normal disconnect").isNull();
     }
 
     @Test

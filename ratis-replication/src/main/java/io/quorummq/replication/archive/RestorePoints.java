@@ -137,7 +137,8 @@ public final class RestorePoints {
                     List.of());
         }
         var replays = Stream.concat(toTime.replays().stream(), path.get().replays().stream());
-        var warnings = new LinkedHashSet<>(warnings(toTime, target.millis(), path.get().assumptions()));
+        var warnings =
+                new LinkedHashSet<>(warnings(toTime, target.millis(), path.get().assumptions()));
         warnings.addAll(target.omissionsIn(replays.distinct().toList()));
         return new PointInTimeRestore(cluster, path.get(), target, List.copyOf(warnings));
     }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorummq.core.artemis.engine.TestEngine;
 import java.nio.file.Path;
 import java.util.Map;

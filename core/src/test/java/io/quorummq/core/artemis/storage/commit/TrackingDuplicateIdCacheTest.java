@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.storage.commit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.impl.DuplicateIDCaches;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,10 @@ class TrackingDuplicateIdCacheTest {
         var earlier = DuplicateIDCaches.inMemory(ADDRESS, 10);
         earlier.addToCache(ID);
         var ids = new TrackingDuplicateIdCache(
-                ADDRESS, new PendingDuplicateIds(), earlier, () -> DuplicateIDCaches.inMemory(ADDRESS, 10));
+                ADDRESS,
+                new PendingDuplicateIds(),
+                earlier,
+                () -> Optional.of(DuplicateIDCaches.inMemory(ADDRESS, 10)));
 
         ids.clear();
 

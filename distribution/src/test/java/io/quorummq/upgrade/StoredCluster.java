@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -110,7 +111,19 @@ final class StoredCluster implements AutoCloseable, InstantSource {
                     return node;
                 }))
                 .toList();
-        var nodes = starting.stream().map(CompletableFuture::join).toList();
+        try {
+            return connectTo(starting.stream().map(CompletableFuture::join).toList());
+        } catch (JMSException | RuntimeException e) {
+            // A node would end the process, and hide this failure, when JUnit deletes its directory.
+            starting.forEach(node -> node.thenAccept(Node::close)
+                    .orTimeout(START_MAX.toSeconds(), TimeUnit.SECONDS)
+                    .exceptionally(notRunning -> null)
+                    .join());
+            throw e;
+        }
+    }
+
+    private RunningCluster connectTo(List<Node> nodes) throws JMSException {
         await().atMost(START_MAX).until(() -> nodes.stream().allMatch(Node::isReady));
         return new RunningCluster(
                 nodes,
@@ -262,10 +275,13 @@ final class StoredCluster implements AutoCloseable, InstantSource {
 
     private record RunningCluster(List<Node> nodes, CmqClient cmq, Connection core, Connection amqp) {
         void close() throws JMSException {
-            core.close();
-            amqp.close();
-            cmq.close();
-            nodes.forEach(Node::close);
+            try {
+                core.close();
+                amqp.close();
+                cmq.close();
+            } finally {
+                nodes.forEach(Node::close);
+            }
         }
     }
 }

@@ -189,7 +189,7 @@ final class MessageFidelityTest {
             }
 
             expectSelected(clients, "unset", "JMSXGroupSeq IS NULL", 3);
-            expectSelected(clients, "unset", "JMSXGroupSeq = 0", 3);
+            expectSelected(clients, "unset", "JMSXGroupSeq = 0", 1); // Only the AMQP message.
             expectSelected(clients, "set", "JMSXGroupSeq IS NOT NULL", 3);
             expectSelected(clients, "unset", "__HDR_MESSAGE_ID IS NULL", 2);
         }

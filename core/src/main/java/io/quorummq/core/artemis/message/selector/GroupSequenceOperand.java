@@ -16,8 +16,8 @@ import org.apache.activemq.artemis.selector.filter.UnaryExpression;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code JMSXGroupSeq} in a filter. In Artemis a missing one is 0 in an AMQP message and null in any other. Existing filters
- * rely on either, so it satisfies both {@code = 0} and {@code IS NULL}.
+ * {@code JMSXGroupSeq} in a filter. In Artemis a missing one is 0 in an AMQP message and null in any other. Existing
+ * comparisons rely on that, so only {@code IS NULL} treats both alike.
  */
 final class GroupSequenceOperand extends PropertyExpression {
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,9}");
@@ -43,7 +43,7 @@ final class GroupSequenceOperand extends PropertyExpression {
     public @Nullable Object evaluate(Filterable filtered) throws FilterException {
         var value = sentValue(filtered);
         if (value == null) {
-            return isTestedForNull ? null : 0;
+            return !isTestedForNull && JmsProperty.messageOf(filtered) instanceof AMQPMessage ? 0 : null;
         }
         // A STOMP producer can send the number only as text.
         return isUsedAsNumber

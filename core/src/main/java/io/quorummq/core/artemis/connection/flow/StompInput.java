@@ -7,12 +7,17 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 
 /**
  * Tells flow control where a STOMP connection buffers data that was received but not yet routed. Artemis assembles its
- * frames on the heap and routes each one on the event loop.
+ * frames on the heap and routes each one at once, unless the connection has an {@link OffloadedInput}.
  */
 record StompInput(StompConnection connection) implements ProtocolInput {
     @Override
     public boolean isIdle() {
-        return true;
+        return OffloadedInput.isIdle(connection);
+    }
+
+    @Override
+    public void keepAlive() {
+        FramedInput.markDataReceived(connection);
     }
 
     @Override

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import org.jspecify.annotations.Nullable;
 import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
@@ -26,6 +27,9 @@ final class Link {
     /** A failure that takes longer counts as a timeout, whatever reports it. */
     private static final Duration REJECTION_MAX = Duration.ofSeconds(1);
 
+    /** A shard that takes longer to confirm a packet is left out of the searches that can do without it. */
+    private static final Duration CONFIRMATION_MAX = Duration.ofMillis(500);
+
     private static final int PACKET_BYTES_MAX = 1 << 20;
 
     /** Beyond this, consumers get no messages until the link has caught up. */
@@ -45,6 +49,7 @@ final class Link {
     private boolean isSending;
     private long sentNanos = System.nanoTime();
 
+    private volatile @Nullable Long unconfirmedSinceNanos;
     private volatile boolean isEstablished;
     private volatile boolean isClosed;
     private volatile boolean hasTimedOut;
@@ -94,6 +99,12 @@ final class Link {
     /** Returns whether the link was closed because the other end was silent, so that the next attempt may take long too. */
     boolean hasTimedOut() {
         return hasTimedOut;
+    }
+
+    /** Returns whether the other end is late with the confirmation of a packet. */
+    boolean isStalled() {
+        var since = unconfirmedSinceNanos;
+        return since != null && System.nanoTime() - since > CONFIRMATION_MAX.toNanos();
     }
 
     /** Returns whether the other end has processed all frames so far. */
@@ -168,6 +179,7 @@ final class Link {
         var toOwner = isEstablished ? Packet.Kind.TO_OWNER : Packet.Kind.OPEN;
         var packet = new Packet(isOwner ? Packet.Kind.TO_PROXY : toOwner, context.shard(), id, frames);
         var begun = System.nanoTime();
+        unconfirmedSinceNanos = begun;
         BackgroundTasks.whenDone(context.call(peer, packet), (response, failure) -> {
             if (failure == null) {
                 onPacketSent();
@@ -181,6 +193,7 @@ final class Link {
 
     private synchronized void onPacketSent() {
         isEstablished = true;
+        unconfirmedSinceNanos = null;
         isSending = false;
         sentNanos = System.nanoTime();
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
+import java.time.Duration;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -31,6 +33,9 @@ final class ProxyFeed {
 
     private static final ClientCredit ONE_MESSAGE = new ClientCredit(1, 1);
 
+    /** How long messages wait here for a client that takes none. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
     private final RemoteContext context;
     private final RemoteClient client;
     private final TransitMemory memory;
@@ -39,8 +44,11 @@ final class ProxyFeed {
     private final Attachments attachments;
     private final ArrayDeque<ProxyReference> waiting = new ArrayDeque<>();
     private final AtomicBoolean isPrompted = new AtomicBoolean();
+    private final ReadyListener whenWritable = this::prompt;
     private long waitingBytes;
 
+    private boolean isWatched;
+    private boolean isStalled;
     private boolean hasReportedEnd;
     private @Nullable RemoteConsumer consumer;
 
@@ -99,6 +107,7 @@ final class ProxyFeed {
                 recall();
             }
             grant(target, grantsExactly);
+            watchWaiting();
             if (isBrowser() && waiting.isEmpty() && attachments.areAtEnd() && !hasReportedEnd) {
                 hasReportedEnd = true;
                 target.getCallback().browserFinished(target);
@@ -144,8 +153,28 @@ final class ProxyFeed {
 
     /** While the memory is used up, a consumer gets one message at a time. */
     private void grant(RemoteConsumer target, boolean isExact) {
-        var wanted = target.credit().minus(waiting.size(), waitingBytes, memory.isFull() ? ONE_MESSAGE : WINDOW);
+        isStalled = isStalled && !client.connection().getTransportConnection().isWritable(whenWritable);
+        var wanted = isStalled
+                ? ClientCredit.NONE
+                : target.credit().minus(waiting.size(), waitingBytes, memory.isFull() ? ONE_MESSAGE : WINDOW);
         attachments.all().forEach(attachment -> attachment.grant(wanted, isExact));
+    }
+
+    /** Takes the messages from a client that has stopped reading, so that their memory serves the other consumers. */
+    private void watchWaiting() {
+        var first = waiting.peekFirst();
+        if (first == null || isWatched) {
+            return;
+        }
+        isWatched = true;
+        context.after(WAIT_MAX, () -> execute(() -> {
+            isWatched = false;
+            if (first.equals(waiting.peekFirst())) {
+                isStalled = true;
+                recall();
+            }
+            pump(false);
+        }));
     }
 
     /** Gives back what the client has not got. A browser or a non-destructive queue would not deliver it again. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The links from this shard to the owners that its clients have used. A lost link is replaced when it is needed, or in the background. */
 final class ProxyLinks {
+    private static final Duration STALL_CHECK_PERIOD = Duration.ofMillis(100);
+
     private final RemoteContext context;
     private final Runnable onFirstUse;
     private final Map<Integer, ProxyLink> links = new ConcurrentHashMap<>();
@@ -33,6 +36,25 @@ final class ProxyLinks {
         onFirstUse.run();
         var isUsable = known.link().isEstablished() || !silent.contains(shard);
         return isUsable ? work.apply(known) : CompletableFuture.failedFuture(ShardUnavailableException.of(shard));
+    }
+
+    /** Works like {@link #with}, but also fails as soon as the shard is late, whatever the work has sent so far. */
+    <T> CompletableFuture<T> withUnlessStalled(int shard, Function<ProxyLink, CompletableFuture<T>> work) {
+        return with(shard, owner -> {
+            var result = owner.link().isStalled()
+                    ? new CompletableFuture<T>()
+                    : work.apply(owner).copy();
+            failWhenStalled(owner.link(), result);
+            return result;
+        });
+    }
+
+    private void failWhenStalled(Link link, CompletableFuture<?> result) {
+        if (link.isStalled()) {
+            result.completeExceptionally(ShardUnavailableException.of(link.peer()));
+        } else if (!result.isDone()) {
+            context.after(STALL_CHECK_PERIOD, () -> failWhenStalled(link, result));
+        }
     }
 
     private ProxyLink unlessLost(int shard, @Nullable ProxyLink known) {

@@ -47,6 +47,8 @@ final class QueueLocator {
     /** The queue that Artemis would have created last, had it been on this shard. */
     private volatile @Nullable QueueConfiguration expected;
 
+    private volatile boolean isThorough;
+
     /**
      * The result of a search.
      *
@@ -106,6 +108,11 @@ final class QueueLocator {
                         name.toString(), context.server().getConfiguration());
     }
 
+    /** Sets whether a search waits for every candidate, because the client knows that the queue exists. */
+    void setThorough(boolean waitsForAll) {
+        isThorough = waitsForAll;
+    }
+
     /** Asks all candidates at once, and completes with the first queue that is found. */
     CompletableFuture<Search> search(SimpleString name) {
         var result = new CompletableFuture<Search>();
@@ -113,9 +120,13 @@ final class QueueLocator {
         if (context.server().locateQueue(CompositeAddress.extractQueueName(name)) == null) {
             silent.remove(context.shard());
         }
+        var likely = shardsOf(addressOf(name));
         var responses = new ArrayList<CompletableFuture<?>>();
         for (var shard : List.copyOf(silent)) {
-            responses.add(client.request(shard, Frame.Operation.QUERY_QUEUE, name.toString())
+            var response = isThorough || likely.contains(shard)
+                    ? client.request(shard, Frame.Operation.QUERY_QUEUE, name.toString())
+                    : client.requestUnlessStalled(shard, Frame.Operation.QUERY_QUEUE, name.toString());
+            responses.add(response
                     .thenAccept(values -> {
                         silent.remove(shard);
                         RemoteQueue.parse(values).ifPresent(found -> {

@@ -107,10 +107,17 @@ final class RemoteClient {
     }
 
     CompletableFuture<List<String>> request(int shard, Frame.Operation operation, String... arguments) {
-        return shared.links().with(shard, owner -> {
-            var client = owner.introduce(this);
-            return owner.call(call -> new Frame.Request(call, client, operation, List.of(arguments)));
-        });
+        return shared.links().with(shard, owner -> request(owner, operation, arguments));
+    }
+
+    /** Works like {@link #request} for a shard that the client may not use at all, and so must not wait for. */
+    CompletableFuture<List<String>> requestUnlessStalled(int shard, Frame.Operation operation, String... arguments) {
+        return shared.links().withUnlessStalled(shard, owner -> request(owner, operation, arguments));
+    }
+
+    private CompletableFuture<List<String>> request(ProxyLink owner, Frame.Operation operation, String... arguments) {
+        var client = owner.introduce(this);
+        return owner.call(call -> new Frame.Request(call, client, operation, List.of(arguments)));
     }
 
     synchronized void addDetachment(CompletableFuture<Void> detached) {
@@ -133,18 +140,16 @@ final class RemoteClient {
     }
 
     /**
-     * Blocks until an attempt has a result, and repeats it while a shard is unavailable. A network thread serves other clients
-     * too, so it makes only one attempt.  If no attempt succeeds, the connection is closed as in a failover, which makes the client repeat its
-     * request after a reconnect.
+     * Blocks until an attempt has a result, and repeats it while a shard is unavailable. If no attempt succeeds, the connection is
+     * closed as in a failover, which makes the client repeat its request after a reconnect.
      */
     <T> T await(Supplier<CompletableFuture<T>> attempt) throws Exception {
-        var limit = isOnNetworkThread() ? Duration.ZERO : WAIT_MAX;
         var begun = System.nanoTime();
         while (true) {
             try {
                 return block(afterDetachments(attempt));
             } catch (ShardUnavailableException e) {
-                if (Poller.SYSTEM.since(begun).compareTo(limit) >= 0 || context.isStopping() || isClosed) {
+                if (Poller.SYSTEM.since(begun).compareTo(WAIT_MAX) >= 0 || isOnNetworkThread() || context.isStopping() || isClosed) {
                     disconnect(String.valueOf(e.getMessage()));
                     throw e;
                 }
@@ -156,6 +161,7 @@ final class RemoteClient {
 
     /** Waits without taking a thread from the engine's pool, which two shards could otherwise exhaust for each other. */
     <T> T block(CompletableFuture<T> result) throws Exception {
+        assert result.isDone() || !isOnNetworkThread() : "a network thread must not wait for another shard";
         return block(context, result);
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import org.apache.activemq.artemis.utils.RunnableEx;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
 import java.time.Duration;
@@ -82,6 +83,16 @@ public final class RemoteNames {
         return Optional.of(resultOf(
                 search.queue().orElseGet(() -> new RemoteQueue(QueueConfiguration.of(name), 0, 0)),
                 search.queue().isPresent()));
+    }
+
+    /** Runs work that looks for an existing subscription by its name, and so also waits for the shards that are slow. */
+    public void searchingThoroughly(RunnableEx work) throws Exception {
+        queues.setThorough(true);
+        try {
+            work.run();
+        } finally {
+            queues.setThorough(false);
+        }
     }
 
     private QueueQueryResult resultOf(RemoteQueue queue, boolean exists) {
@@ -294,6 +305,11 @@ public final class RemoteNames {
     /** Completes when the owners have taken back the messages of the consumers that the client has closed. */
     public CompletableFuture<Void> whenDetached() {
         return client.afterDetachments(() -> CompletableFuture.completedFuture(null));
+    }
+
+    /** Returns whether this thread may call the methods that block. */
+    public boolean mayWait() {
+        return !client.isOnNetworkThread();
     }
 
     /** Returns whether another shard has a temporary queue or topic with this name, which this shard does not have. */

@@ -118,7 +118,7 @@ final class RemoteReplies {
         var size = message.getWholeMessageSize();
         try {
             requireSize(address, size);
-            memory.enter(client, size);
+            memory.enter(size);
             try {
                 sendAdmitted(client, address, routing, EncodedMessage.of(message), tx);
             } finally {

@@ -18,17 +18,10 @@ final class ReplyWindow {
     }
 
     /**
-     * Adds a reply when there is room. The wait ends by itself, because a link responds or is lost within seconds. A
-     * network thread must not wait, so its connection is slowed down instead.
+     * Adds a reply when there is room. The wait ends by itself, because a link responds or is lost within seconds.
      */
-    void enter(RemoteClient client, long size) throws Exception {
-        if (tryAdd(size)) {
-            return;
-        }
-        if (client.isOnNetworkThread()) {
-            IncomingFlowControl.throttle(client.connection());
-            add(size);
-        } else if (!context.withExtraThread(() -> awaitRoom(size))) {
+    void enter(long size) throws Exception {
+        if (!tryAdd(size) && !context.withExtraThread(() -> awaitRoom(size))) {
             throw ShardUnavailableException.of(context.shard());
         }
     }

@@ -61,7 +61,8 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             var context = amqp.getAmqpConnection();
             ValidatingFrameDecoder.install(context.getHandler().getTransport());
             context.addEventHandler(new LinkSelectorRewriter());
-            context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote));
+            var steps = new BlockingSteps(context);
+            context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote, steps));
             context.addEventHandler(
                     new LinkRoutingHandler(context, address -> rates.apply(connection, address), level));
             context.addEventHandler(new CoordinatorInstaller(context));
@@ -69,6 +70,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             var usage = limits.of(connection);
             var endpoints = new EndpointLimits(context, usage, limits);
             context.addEventHandler(endpoints);
+            context.addEventHandler(steps);
             usage.whenClosed(() -> context.runLater(endpoints::releaseAll));
             if (context.getSaslClientFactory() == null
                     && amqp.getTransportConnection() instanceof NettyConnection netty) {

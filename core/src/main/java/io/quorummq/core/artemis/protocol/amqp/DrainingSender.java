@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.ConvertedMessageReference;
 import io.quorummq.core.artemis.message.convert.DeliveryMemory;
@@ -45,6 +46,8 @@ final class DrainingSender extends ProtonServerSenderContext {
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(25);
 
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
+    private final @Nullable SuspendingController suspending;
+    private final ReadyListener resumeDelivery = () -> getBrokerConsumer().promptDelivery();
     private final SettledAckBatcher acks;
     private final QpidJmsOutcomes qpid;
     private boolean isAnswerAwaited;
@@ -54,12 +57,19 @@ final class DrainingSender extends ProtonServerSenderContext {
     private volatile boolean isMoreLikely;
     private volatile @Nullable ProtonTransactionImpl transaction;
 
+    /**
+     * Creates the link's handler.
+     *
+     * @param controller null if the link cannot need another shard
+     */
     DrainingSender(
             AMQPConnectionContext connection,
             Sender sender,
             AMQPSessionContext session,
-            BiConsumer<ServerConsumer, MessageReference> refusals) {
-        super(connection, sender, session, session.getSessionSPI());
+            BiConsumer<ServerConsumer, MessageReference> refusals,
+            @Nullable SuspendingController controller) {
+        super(connection, sender, session, session.getSessionSPI(), controller);
+        this.suspending = controller;
         this.refusals = refusals;
         this.acks = new SettledAckBatcher(connection, session.getSessionSPI());
         this.qpid = new QpidJmsOutcomes(sender);
@@ -131,7 +141,11 @@ final class DrainingSender extends ProtonServerSenderContext {
     @Override
     public void close(boolean isByClient) throws ActiveMQAMQPException {
         acks.commit();
+        var wasOpen = !isClosed();
         super.close(isByClient);
+        if (wasOpen && isByClient && suspending != null) {
+            suspending.deleteQueue();
+        }
     }
 
     @Override
@@ -229,6 +243,6 @@ final class DrainingSender extends ProtonServerSenderContext {
     @Override
     public boolean hasCredits() {
         isMoreLikely = true;
-        return super.hasCredits();
+        return super.hasCredits() && (suspending == null || suspending.isWritable(resumeDelivery));
     }
 }

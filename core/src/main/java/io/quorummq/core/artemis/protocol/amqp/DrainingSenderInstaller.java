@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import org.apache.qpid.proton.engine.EndpointState;
+import org.apache.activemq.artemis.utils.RunnableEx;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_ADDRESS_RECEIVER;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_QUEUE_RECEIVER;
@@ -35,13 +37,16 @@ import org.apache.qpid.proton.engine.Sender;
 final class DrainingSenderInstaller implements EventHandler {
     private final RemotingConnection client;
     private final RemoteEngine remote;
+    private final BlockingSteps steps;
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
 
     DrainingSenderInstaller(
             ActiveMQProtonRemotingConnection client,
             BiConsumer<ServerConsumer, MessageReference> refusals,
-            RemoteEngine remote) {
+            RemoteEngine remote,
+            BlockingSteps steps) {
+        this.steps = steps;
         this.client = client;
         this.remote = remote;
         this.connection = client.getAmqpConnection();
@@ -50,10 +55,40 @@ final class DrainingSenderInstaller implements EventHandler {
 
     /** Attaches a link initializer, which Artemis runs instead of opening the link itself. */
     @Override
-    public void onInit(Link link) {
+    public void onInit(Link link) throws Exception {
         if (link instanceof Sender sender && !isBrokerLink(link)) {
-            link.attachments().set(AmqpSupport.AMQP_LINK_INITIALIZER_KEY, Runnable.class, () -> open(sender));
+            var others = link.getLocalState() == EndpointState.UNINITIALIZED
+                    ? remote.namesOf(connection.getSecurityAuth())
+                    : Optional.<RemoteNames>empty();
+            link.attachments()
+                    .set(
+                            AmqpSupport.AMQP_LINK_INITIALIZER_KEY,
+                            Runnable.class,
+                            others.isPresent() ? inTwoSteps(sender, others.get()) : () -> open(sender));
         }
+    }
+
+    private Runnable inTwoSteps(Sender sender, RemoteNames others) throws Exception {
+        var session = connection.getSessionExtension(sender.getSession());
+        var controller = new SuspendingController(session, sender, steps);
+        var link = new DrainingSender(connection, sender, session, refusals, controller);
+        RunnableEx prepare = () -> {
+            sender.setSource(sender.getRemoteSource());
+            sender.setTarget(sender.getRemoteTarget());
+            LinkRoutingHandler.addRequestedRoutingType(sender, session.getSessionSPI(), Optional.of(others));
+            if (sender.getRemoteSource() == null) {
+                others.searchingThoroughly(() -> controller.prepare(link));
+            } else {
+                controller.prepare(link);
+            }
+        };
+        return new BlockingSteps.Initializer(session, prepare, () -> {
+            try {
+                session.addSender(sender, link);
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        });
     }
 
     private static boolean isBrokerLink(Link link) {
@@ -71,9 +106,8 @@ final class DrainingSenderInstaller implements EventHandler {
                 reject(sender, obstacle.get());
                 return;
             }
-            LinkRoutingHandler.addRequestedRoutingType(
-                    sender, opened.getSessionSPI(), address -> remoteAt(opened.getServer(), address));
-            opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals));
+            LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI(), Optional.empty());
+            opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals, null));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
@@ -94,16 +128,6 @@ final class DrainingSenderInstaller implements EventHandler {
         } catch (WrongShardException e) {
             return Optional.of(e);
         }
-    }
-
-    private Optional<RemoteNames> remoteAt(ActiveMQServer server, SimpleString address) {
-        if (!CredentialSecurityManager.of(server).owners().hasRanges()) {
-            return Optional.empty();
-        }
-        return server.getSessions(client.getID().toString()).stream()
-                .findAny()
-                .flatMap(session ->
-                        remote.namesOf(session).filter(names -> names.isRemote(session.removePrefix(address))));
     }
 
     private void reject(Sender sender, WrongShardException reason) {

@@ -61,7 +61,7 @@ final class LinkRoutingHandler implements EventHandler {
      * would reject the consumer, although it allows producers to use both types.
      */
     static void addRequestedRoutingType(
-            Link link, AMQPSessionCallback session, Function<SimpleString, Optional<RemoteNames>> remoteAt)
+            Link link, AMQPSessionCallback session, Optional<RemoteNames> others)
             throws Exception {
         if (!(link.getRemoteSource() instanceof Source source) || source.getAddress() == null || source.getDynamic()) {
             return;
@@ -74,7 +74,7 @@ final class LinkRoutingHandler implements EventHandler {
         var name = SimpleString.of(
                 CompositeAddress.extractAddressName(ParameterisedAddress.extractAddress(source.getAddress())));
         var known = session.getAddress(name);
-        var remote = remoteAt.apply(name);
+        var remote = others.filter(names -> names.isRemote(session.removePrefix(name)));
         try {
             if (remote.isPresent()) {
                 remote.get().addRoutingType(session.removePrefix(name), type);

@@ -57,6 +57,9 @@ record SessionShardRules(
             return false;
         }
         var others = names.remote();
+        if (others.isPresent() && !others.get().mayWait()) {
+            return true; // The send itself runs on another thread, and asks again.
+        }
         if (others.isPresent() && others.get().findTemporary(address) && names.isVisible(address)) {
             return true;
         }

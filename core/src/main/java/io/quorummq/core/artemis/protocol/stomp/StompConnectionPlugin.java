@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import io.quorummq.core.artemis.connection.flow.OffloadedInput;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import java.util.concurrent.Executor;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import java.util.HashMap;
@@ -34,8 +38,16 @@ public final class StompConnectionPlugin implements ActiveMQServerConnectionPlug
     @Override
     public void afterCreateConnection(RemotingConnection connection) {
         if (connection instanceof StompConnection stomp) {
-            new StompFrameHandler(stomp, limits, prepare(stomp)).install();
+            new StompFrameHandler(stomp, limits, prepare(stomp), inputExecutorOf(stomp)).install();
         }
+    }
+
+    private static Executor inputExecutorOf(StompConnection connection) {
+        var server = connection.getManager().getServer();
+        var transport = connection.getTransportConnection();
+        return CredentialSecurityManager.of(server).owners().hasRanges() && transport instanceof NettyConnection netty
+                ? OffloadedInput.install(connection, netty, server.getExecutorFactory().getExecutor())
+                : task -> transport.getEventLoop().execute(task);
     }
 
     /** Sets up the acceptor before its first session is created. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
+import java.util.concurrent.Executor;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.message.convert.EncodingFailures;
@@ -24,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the frames of one STOMP connection by wrapping Artemis' handler for the negotiated version. It is called on
- * the event loop.
+ * the executor of the connection's input.
  */
 final class StompFrameHandler extends VersionedStompFrameHandler {
     /** Lets a client finish writing an oversized frame. Closing earlier would reset the connection before it has read the error. */
     private static final Duration CLOSE_DELAY = Duration.ofSeconds(5);
 
+    private final Executor input;
     private final ResourceLimitEngine limits;
     private final StompFrameReader reader;
     private final StompOptions options;
@@ -41,11 +43,12 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     /** A DISCONNECT frame that has waited for the earlier frames and is handled next. */
     private @Nullable StompFrame dueDisconnect;
 
-    StompFrameHandler(StompConnection connection, ResourceLimitEngine limits, StompOptions options) {
+    StompFrameHandler(StompConnection connection, ResourceLimitEngine limits, StompOptions options, Executor input) {
         super(
                 connection,
                 connection.getManager().getServer().getScheduledPool(),
                 connection.getManager().getServer().getExecutorFactory());
+        this.input = input;
         this.limits = limits;
         this.reader = new StompFrameReader(options.frameBytesMax());
         this.options = options;
@@ -137,10 +140,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
      */
     private void postpone(StompFrame disconnect, StompClientState current) {
         isClosing = true;
-        current.whenDurable(() -> connection
-                .getTransportConnection()
-                .getEventLoop()
-                .execute(() -> {
+        current.whenDurable(() -> input.execute(() -> {
                     if (connection.getTransportConnection().isOpen()) {
                         dueDisconnect = disconnect;
                         connection.getManager().getServer().getStorageManager().clearContext();

@@ -86,6 +86,9 @@ public interface FeatureLevel {
     /** The level at which a forwarded AMQP message names its producer's connection, which {@code noLocal} compares. */
     int FORWARDED_CONNECTION_ID = 6;
 
+    /** The level at which shards ask each other about send rules, client IDs, check-backs and heuristic outcomes. */
+    int SHARD_QUERIES = 6;
+
     /** The level at which nodes send the kind of an error beside its text. */
     int ERROR_KINDS = 6;
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import javax.transaction.xa.XAException;
 import static io.quorummq.cli.ShardedCluster.OPERATOR;
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -175,8 +177,12 @@ final class SpreadChangesTest {
 
             assertThat(failure(ofOne + " --rollback --yes")).contains("is not in doubt on shard 1");
             assertThat(run("cluster status")).doesNotContain("in doubt");
-            resource.rollback(SplitTenant.xid("of 1"));
-            resource.commit(SplitTenant.xid("of 2"), false);
+            assertThatThrownBy(() -> resource.rollback(SplitTenant.xid("of 1")))
+                    .hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURMIX);
+            assertThatThrownBy(() -> resource.commit(SplitTenant.xid("of 2"), false))
+                    .hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURMIX);
+            resource.forget(SplitTenant.xid("of 1"));
+            resource.forget(SplitTenant.xid("of 2"));
         }
 
         assertThat(List.of(take("m-doubt"), take("m-doubt"))).containsExactly("first of two", "second of two");

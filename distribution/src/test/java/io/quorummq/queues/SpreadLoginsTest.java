@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
+import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
+import jakarta.jms.InvalidClientIDException;
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
 import static io.quorummq.queues.StompTestClient.ackHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -114,7 +116,7 @@ final class SpreadLoginsTest {
                         + (prefetches ? "" : "&consumerWindowSize=0"));
             case "openwire" ->
                 ClassicClient.at(
-                        "failover:(tcp://" + endpoint + ")?maxReconnectDelay=200&jms.watchTopicAdvisories=false"
+                        "failover:(tcp://" + endpoint + ")?maxReconnectDelay=200"
                                 + (prefetches ? "" : "&jms.prefetchPolicy.all=0"));
             default -> new JmsConnectionFactory("amqp://" + endpoint + (prefetches ? "" : "?jms.prefetchPolicy.all=0"));
         };
@@ -249,11 +251,70 @@ final class SpreadLoginsTest {
     @ValueSource(strings = {"core", "amqp", "openwire"})
     void remoteQueueNeedsThePermissionToConsume(String client) throws JMSException {
         cluster.command("queue", "create", "orders-denied-" + client);
-        try (var connection = connect(client, SENDER)) {
+        // This user may not subscribe to advisories either.
+        var factory = client.equals("openwire")
+                ? ClassicClient.at("tcp://127.0.0.1:" + port() + "?jms.watchTopicAdvisories=false")
+                : factory(client, true);
+        try (var connection = factory.createConnection(SENDER.secretId(), SENDER.secretKey())) {
             var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
 
             assertThatThrownBy(() -> session.createConsumer(session.createQueue("orders-denied-" + client)))
                     .isInstanceOf(JMSSecurityException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp", "openwire"})
+    void clientIdIsUniqueAcrossShardsUntilItsConnectionCloses(String client) throws JMSException {
+        var id = "unique-" + client;
+        try (var first = factory(client, true).createConnection(NEAR.secretId(), NEAR.secretKey())) {
+            first.setClientID(id);
+            first.start();
+
+            // A shard that a busy machine makes late counts as having no connections.
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(() -> takeClientId(client, HOME, id))
+                            .isInstanceOf(InvalidClientIDException.class));
+            takeClientId(client, ACME, id);
+        }
+        await().atMost(PATIENCE).ignoreException(InvalidClientIDException.class).untilAsserted(() -> takeClientId(client, HOME, id));
+    }
+
+    private static void takeClientId(String client, Credential login, String id) throws JMSException {
+        // A failover transport would repeat the rejected connection as a reconnect.
+        var factory = client.equals("openwire") ? ClassicClient.at("tcp://127.0.0.1:" + port()) : factory(client, true);
+        try (var connection = factory.createConnection(login.secretId(), login.secretKey())) {
+            connection.setClientID(id);
+            connection.start();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "openwire"})
+    void loginsOfTwoShardsAreTwoResourceManagers(String client) throws Exception {
+        var url = "tcp://127.0.0.1:" + port();
+        var factory = client.equals("core") ? new ActiveMQXAConnectionFactory(url) : ClassicClient.xaAt(url);
+        try (var home = factory.createXAConnection(HOME.secretId(), HOME.secretKey());
+                var near = factory.createXAConnection(NEAR.secretId(), NEAR.secretKey());
+                var alsoNear = factory.createXAConnection(NEAR.secretId(), NEAR.secretKey())) {
+            var ofHome = home.createXASession().getXAResource();
+            var ofNear = near.createXASession().getXAResource();
+            var sameShard = alsoNear.createXASession().getXAResource();
+
+            await().atMost(PATIENCE).until(() -> !ofHome.isSameRM(ofNear) && ofNear.isSameRM(sameShard));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp", "openwire"})
+    void oversizedMessageForAnotherShardIsRejected(String client) throws JMSException {
+        cluster.command("queue", "create", "orders-small-" + client, "maxMsgSize=1024");
+        try (var connection = connect(client, HOME)) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> send(session, session.createQueue("orders-small-" + client), "x".repeat(2000)))
+                            .hasMessageContaining("exceed maximum message size"));
         }
     }
 

@@ -31,6 +31,7 @@ import java.util.Optional;
  * @param readCoalescing the interval between reads from a streaming client, or zero to read immediately
  * @param drainTimeout how long a planned stop waits until clients have their responses
  * @param flagsQpidJms whether Qpid JMS gets the redelivered flag without a delivery attempt, or empty for the cluster's default
+ * @param checksRemoteSends whether a send to another shard is checked against the owner's rules, or empty for the cluster's default
  * @param pushedBytesMax the maximum backlog per HTTP endpoint, in bytes; beyond it, the oldest messages are
  *     discarded
  * @param rewindDiskMax the maximum disk space for consumed messages retained for replay, across all queues
@@ -51,6 +52,7 @@ public record EngineSettings(
         Duration readCoalescing,
         Duration drainTimeout,
         Optional<Boolean> flagsQpidJms,
+        Optional<Boolean> checksRemoteSends,
         long pushedBytesMax,
         long rewindDiskMax,
         long unpagedIdleMessages,
@@ -89,6 +91,7 @@ public record EngineSettings(
                 Duration.ofMillis(read.number("read-coalescing-millis", 5, 0, 100)),
                 Duration.ofMillis(read.number(DRAIN_TIMEOUT_KEY, 3_000, 200, 10_000)),
                 read.optionalBoolean("qpid-jms-redelivered-flag"),
+                read.optionalBoolean("check-remote-sends"),
                 positiveNumber(read, "pushed-bytes-max", 1L << 30),
                 positiveNumber(read, "rewind-disk-max", 16L << 30),
                 positiveNumber(read, "unpaged-idle-messages", 2_000),

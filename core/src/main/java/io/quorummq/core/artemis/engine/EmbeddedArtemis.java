@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
+import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.AcceptorChecks;
@@ -224,7 +226,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         security.owners(),
                         server.answers(),
                         server.unreadable(),
-                        server::transitDirectory),
+                        server::transitDirectory,
+                        settings.checksRemoteSends()),
                 new ForeignAddressGuard(server, security.owners()),
                 new ConfigurationReloader(server, context, authorization, configuration));
     }
@@ -241,6 +244,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new ExclusiveConsumers(server::getStorageManager),
                 new HttpTunnelCleaner(),
                 new LostConnectionCloser(server),
+                new ShardIdentityPlugin(server, configuration.shard()),
+                new OpenWireClientIdCheck(server, server.answers()),
                 server.admission().reconnects(),
                 server.repeatedSends(),
                 server.branches(),

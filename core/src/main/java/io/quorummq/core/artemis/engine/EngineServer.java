@@ -599,6 +599,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         var user = creatingSessionUser();
         return new SessionResourceManager(
                 super.getResourceManager(),
+                getStorageManager(),
                 branches,
                 answers,
                 owners,

@@ -14,6 +14,7 @@ public enum TransactionProperty {
     LAST_EXPIRY,
     HOP_COUNT,
     REMOTE_ACKS,
+    REMOTE_BRANCHES,
     IS_POSTPONED,
     DEAD_LETTER_SOURCE;
 

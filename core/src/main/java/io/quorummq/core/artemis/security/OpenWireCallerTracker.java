@@ -39,7 +39,7 @@ public final class OpenWireCallerTracker {
     public OpenWireCallerTracker(ActiveMQServer server, CredentialSecurityManager security) {
         this.security = security;
         this.consumerIds = new OpenWireConsumerClientIds(server, security);
-        this.advisories = new OpenWireReplyAdvisories(security);
+        this.advisories = new OpenWireReplyAdvisories(server, security);
     }
 
     public OpenWireReplyAdvisories advisories() {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.lang.reflect.Array;
 import java.util.LinkedHashMap;
@@ -11,9 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the advisories about temporary destinations for users with address roles. An ActiveMQ Classic client subscribes
+ * Replaces the advisories about temporary destinations for users with address roles or in a tenant. An ActiveMQ Classic client subscribes
  * to them when it connects, and sends only to destinations that they have announced. Anyone who knows such a name can use
  * it, so these users learn only the reply addresses of the messages that they receive.
+ *
+ * <p>Advisories do not pass between shards, so the other users of a spread tenant learn these addresses in addition.
  */
 public final class OpenWireReplyAdvisories {
     private static final Logger LOG = LoggerFactory.getLogger(OpenWireReplyAdvisories.class);
@@ -24,26 +28,30 @@ public final class OpenWireReplyAdvisories {
     private static final byte ADDED = 0;
     private static final byte REMOVED = 1;
 
+    private final ActiveMQServer server;
     private final CredentialSecurityManager security;
     private final Map<String, Audience> byUser = new ConcurrentHashMap<>();
 
-    OpenWireReplyAdvisories(CredentialSecurityManager security) {
+    OpenWireReplyAdvisories(ActiveMQServer server, CredentialSecurityManager security) {
+        this.server = server;
         this.security = security;
     }
 
     /** Takes over the consumer of a {@code ConsumerInfo} command if it is for these advisories. */
     void subscribe(Object consumer, RemotingConnection connection) throws ReflectiveOperationException {
-        var user = CredentialSecurityManager.userOf(connection).filter(security::hasAddressRole);
+        var user = CredentialSecurityManager.userOf(connection)
+                .filter(name -> lacksAdvisories(name) || security.owners().hasRanges());
         var topics = get(consumer, "Destination");
         if (user.isEmpty() || topics == null || !SUBSCRIBED.equals(get(topics, "PhysicalName"))) {
             return;
         }
-        // Artemis accepts a consumer of an empty list of topics, and creates nothing for it.
-        var none = create("ActiveMQTopic", TOPIC);
-        var destination = type("ActiveMQDestination");
-        set(none, "CompositeDestinations", destination.arrayType(), Array.newInstance(destination, 0));
-        set(consumer, "Destination", destination, none);
-
+        if (lacksAdvisories(user.get())) {
+            // Artemis accepts a consumer of an empty list of topics, and creates nothing for it.
+            var none = create("ActiveMQTopic", TOPIC);
+            var destination = type("ActiveMQDestination");
+            set(none, "CompositeDestinations", destination.arrayType(), Array.newInstance(destination, 0));
+            set(consumer, "Destination", destination, none);
+        }
         var id = get(consumer, "ConsumerId");
         var audience = byUser.compute(user.get(), (name, known) -> {
             var joined = known == null ? new Audience() : known;
@@ -56,6 +64,10 @@ public final class OpenWireReplyAdvisories {
             leave(user.get(), connection);
         }
         audience.replay(connection, id);
+    }
+
+    private boolean lacksAdvisories(String user) {
+        return security.hasAddressRole(user) || !security.tenantOf(user).isDefault();
     }
 
     private void leave(String user, RemotingConnection connection) {
@@ -76,12 +88,18 @@ public final class OpenWireReplyAdvisories {
             var address = message == null ? null : get(message, "ReplyTo");
             if (address != null
                     && type("ActiveMQTempDestination").isInstance(address)
-                    && address.toString().length() <= NAME_CHARACTERS_MAX) {
+                    && address.toString().length() <= NAME_CHARACTERS_MAX
+                    && !isAnnouncedByArtemis(address, connection)) {
                 audience.orElseThrow().announce(address);
             }
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn("Failed to announce a reply address to {}, which cannot reply", connection.getRemoteAddress(), e);
         }
+    }
+
+    private boolean isAnnouncedByArtemis(Object address, RemotingConnection connection) throws ReflectiveOperationException {
+        return CredentialSecurityManager.userOf(connection).filter(this::lacksAdvisories).isEmpty()
+                && server.getAddressInfo(SimpleString.of((String) get(address, "PhysicalName"))) != null;
     }
 
     private static void send(RemotingConnection connection, Object consumer, byte operation, Object address)

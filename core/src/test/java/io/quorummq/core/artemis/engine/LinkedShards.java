@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import java.time.Duration;
 import io.quorummq.core.artemis.feature.outbox.ShardTransport;
 import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.tenant.Tenant;
@@ -24,6 +25,9 @@ public final class LinkedShards implements AutoCloseable {
 
     /** Decides what happens to a request between two shards. */
     public volatile Network network = (from, to, request, deliver) -> deliver.get();
+
+    /** How long a request may be on its way. */
+    public volatile Duration requestMax = Duration.ofSeconds(5);
 
     /** Carries a request between two shards. */
     public interface Network {
@@ -69,7 +73,7 @@ public final class LinkedShards implements AutoCloseable {
                                     to,
                                     request,
                                     () -> shard(to).running().remote().receive(request))
-                            .orTimeout(5, TimeUnit.SECONDS));
+                            .orTimeout(requestMax.toMillis(), TimeUnit.MILLISECONDS));
             engine.outboxes().connect(new ShardTransport() {
                 @Override
                 public int shardOf(TenantName name, String address) {

@@ -70,19 +70,26 @@ final class CheckBackSchedule {
 
     /** Returns the listener's messages that are due for a check-back, and counts that check-back as made. */
     List<HalfMessage> takeDue(HalfMessage.Sender listener, int max, long now) {
-        var due = until(now, byListener.getOrDefault(listener, Collections.emptyNavigableSet()))
+        var due = due(listener, max, now);
+        due.forEach(half -> count(half, now));
+        return due;
+    }
+
+    List<HalfMessage> due(HalfMessage.Sender listener, int max, long now) {
+        return until(now, byListener.getOrDefault(listener, Collections.emptyNavigableSet()))
                 .limit(max)
                 .toList();
-        for (var half : due) {
-            remove(half);
-            half.queries++;
-            half.nextQuery = now
-                    + Math.max(
-                            half.intervalMillis,
-                            Math.min(PAUSE_MILLIS_MAX, half.intervalMillis << Math.min(half.queries, DOUBLINGS_MAX)));
-            add(half);
-        }
-        return due;
+    }
+
+    /** Counts a check-back as made, and schedules the next one. */
+    void count(HalfMessage half, long now) {
+        remove(half);
+        half.queries++;
+        half.nextQuery = now
+                + Math.max(
+                        half.intervalMillis,
+                        Math.min(PAUSE_MILLIS_MAX, half.intervalMillis << Math.min(half.queries, DOUBLINGS_MAX)));
+        add(half);
     }
 
     List<HalfMessage> abandoned(int max, long now) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
+import io.quorummq.core.artemis.feature.remote.RemoteCheckBacks;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Loads the half messages (transactional messages that await a commit or rollback) of all queues, and runs the
  * check-backs that ask their producers for the decision.
  */
-public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueuePlugin {
+public final class HalfMessageEngine implements RemoteCheckBacks.Receiver, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(HalfMessageEngine.class);
     private static final long LOOK_MILLIS = 250;
 
@@ -146,7 +148,7 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
                         .filter(queue ->
                                 context.isPausedFor(queue.rules().tenant().name()))
                         .isEmpty()) {
-                    entry.getValue().runCheckBacks();
+                    entry.getValue().runCheckBacks(context.part(RemoteEngine.class).checkBacks());
                 }
             } catch (RuntimeException e) {
                 if (server.isStarted()) {
@@ -156,6 +158,18 @@ public final class HalfMessageEngine implements EnginePart, ActiveMQServerQueueP
                 }
             }
         }
+    }
+
+    @Override
+    public boolean receive(RemoteCheckBacks.Batch batch) throws Exception {
+        var replyQueues = new ReplyQueues(server);
+        var replies = replyQueues.find(new HalfMessage.Sender(batch.account(), batch.replyTo(), ""));
+        if (replies.isPresent()) {
+            for (var key : batch.keys()) {
+                replyQueues.send(replies.get(), batch.queue(), key, null);
+            }
+        }
+        return replies.isPresent();
     }
 
     @Override

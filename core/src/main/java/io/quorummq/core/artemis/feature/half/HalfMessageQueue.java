@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
+import io.quorummq.core.artemis.feature.remote.RemoteCheckBacks;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
@@ -62,6 +66,9 @@ final class HalfMessageQueue implements HalfMessages {
     private static final Logger LOG = LoggerFactory.getLogger(HalfMessageQueue.class);
     private static final int AT_A_LOOK_MAX = 1000;
 
+    /** The number of producers whose check-backs may be on their way to other shards. */
+    private static final int REMOTE_LISTENERS_MAX = 100;
+
     private final ActiveMQServer server;
     private final GateQueue queue;
     private final SendPolicy policy;
@@ -71,6 +78,7 @@ final class HalfMessageQueue implements HalfMessages {
     private final Predicate<String> managers;
     private final HalfMessageJournal journal;
     private final CheckBackSchedule checkBacks = new CheckBackSchedule(() -> attribute(QueueAttribute.MAX_QUERY_COUNT));
+    private final Set<HalfMessage.Sender> askedElsewhere = new HashSet<>();
 
     /** The half messages by id, including those whose decision is not durable yet. */
     private final Map<Long, HalfMessage> byId = new ConcurrentHashMap<>();
@@ -318,12 +326,17 @@ final class HalfMessageQueue implements HalfMessages {
     }
 
     /** Sends the check-backs that are due, and rolls back the messages whose producers never responded. */
-    synchronized void runCheckBacks() {
+    synchronized void runCheckBacks(RemoteCheckBacks otherShards) {
         polls.all().forEach(this::serve);
-        for (var listener : checkBacks.listeners()) {
-            var replies = listener.replyTo().isEmpty() ? null : server.locateQueue(listener.replyTo());
-            if (replies != null && reachesProducer(replies, listener)) {
-                sendCheckBacks(replies, checkBacks.takeDue(listener, AT_A_LOOK_MAX, clock.millis()));
+        var listeners = new ArrayList<>(checkBacks.listeners());
+        listeners.removeIf(listener -> listener.replyTo().isEmpty());
+        Collections.shuffle(listeners); // Otherwise the first ones could use up the requests to other shards.
+        for (var listener : listeners) {
+            var replies = new ReplyQueues(server).find(listener);
+            if (replies.isPresent()) {
+                sendCheckBacks(replies.get(), checkBacks.takeDue(listener, AT_A_LOOK_MAX, clock.millis()));
+            } else if (askedElsewhere.size() < REMOTE_LISTENERS_MAX && server.locateQueue(listener.replyTo()) == null) {
+                askElsewhere(listener, otherShards);
             }
         }
         var abandoned = checkBacks.abandoned(AT_A_LOOK_MAX, clock.millis());
@@ -339,33 +352,27 @@ final class HalfMessageQueue implements HalfMessages {
         }
     }
 
-    /**
-     * Returns whether a check-back sent to this queue would reach the producer. One that would not must not be counted.
-     */
-    private boolean reachesProducer(Queue replies, HalfMessage.Sender sender) {
-        var pages = replies.getPagingStore();
-        var isFull = pages != null
-                && (pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE
-                        ? pages.isPageFull()
-                        : pages.isFull());
-        return replies.getName().equals(replies.getAddress())
-                && replies.getConsumers().stream().anyMatch(consumer -> deliversTo(consumer, sender))
-                && replies.getFilter() == null
-                && replies.isEnabled()
-                && !isFull
-                && !server.getPagingManager().isDiskFull();
+    /** A check-back counts only when another shard has sent it. */
+    private void askElsewhere(HalfMessage.Sender listener, RemoteCheckBacks otherShards) {
+        var due = checkBacks.due(listener, AT_A_LOOK_MAX, clock.millis());
+        if (due.isEmpty() || otherShards.shardsOf(listener.replyTo()).isEmpty() || !askedElsewhere.add(listener)) {
+            return;
+        }
+        var keys = due.stream().map(half -> half.sender.key()).toList();
+        var sent = otherShards.send(
+                new RemoteCheckBacks.Batch(listener.replyTo(), listener.account(), queue.getName().toString(), keys));
+        BackgroundTasks.whenDone(sent, (isSent, never) -> onAskedElsewhere(listener, Boolean.TRUE.equals(isSent) ? due : List.of()));
     }
 
-    /**
-     * Returns whether the consumer belongs to the producer. A consumer without a session, such as a bridge, is assumed
-     * to have been set up by the operator to forward check-backs.
-     */
-    private boolean deliversTo(Consumer consumer, HalfMessage.Sender sender) {
-        if (!(consumer instanceof ServerConsumer ofClient)) {
-            return true;
+    private synchronized void onAskedElsewhere(HalfMessage.Sender listener, List<HalfMessage> asked) {
+        askedElsewhere.remove(listener);
+        for (var half : asked) {
+            if (half.decision == null && byId.containsKey(half.id)) {
+                checkBacks.count(half, clock.millis());
+                BackgroundTasks.logFailure(
+                        write(half, tx -> journal.storeCheckBack(tx, half)), "check-back for half message " + half.id);
+            }
         }
-        var session = server.getSessionByID(ofClient.getSessionID());
-        return session != null && sender.is(Objects.toString(session.getUsername(), ""));
     }
 
     private void sendCheckBacks(Queue replies, List<HalfMessage> due) {
@@ -375,15 +382,7 @@ final class HalfMessageQueue implements HalfMessages {
         var asked = write(due, tx -> {
             for (var half : due) {
                 journal.storeCheckBack(tx, half);
-                MessageRouter.of(server)
-                        .route(
-                                JmsHalfMessageHandler.query(
-                                                half,
-                                                queue,
-                                                server.getStorageManager().generateID())
-                                        .setAddress(replies.getAddress()),
-                                Origin.OTHER,
-                                new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST));
+                new ReplyQueues(server).send(replies, queue.getName().toString(), half.sender.key(), tx);
             }
         });
         BackgroundTasks.logFailure(asked, "check-backs to " + replies.getName());

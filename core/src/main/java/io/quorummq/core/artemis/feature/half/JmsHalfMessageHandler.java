@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
+import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
@@ -77,11 +78,11 @@ public final class JmsHalfMessageHandler {
                         QueueAddress.isPlain(queue) ? null : queue.getName(),
                         CheckType.SEND,
                         session);
-        var step = String.valueOf(message.getObjectProperty(STEP));
-        if (isInTransaction || message.isLargeMessage()) {
-            throw CmqError.OPERATION_NOT_ALLOWED.because(
-                    STEP, step, "only in a non-transacted session, and not for a large (streamed) message");
+        // The client's own shard has checked the reply queue, which this one may not know.
+        if (!(session.getRemotingConnection() instanceof DelegatedLogin)) {
+            check(session, message, isInTransaction);
         }
+        var step = String.valueOf(message.getObjectProperty(STEP));
         var key = Objects.toString(message.getObjectProperty(ID), "");
         if (key.isEmpty() || key.length() > ID_LENGTH_MAX) {
             throw CmqError.OUT_OF_RANGE.because(ID, key, "1 to " + ID_LENGTH_MAX + " characters");
@@ -95,13 +96,29 @@ public final class JmsHalfMessageHandler {
         answers.holdUntil(durable.thenAccept(done -> {}));
     }
 
+    /** Makes the checks for which the shard of the client's connection is responsible. */
+    public void check(ServerSession session, Message request, boolean isInTransaction) throws Exception {
+        if (isInTransaction || request.isLargeMessage()) {
+            throw CmqError.OPERATION_NOT_ALLOWED.because(
+                    STEP,
+                    String.valueOf(request.getObjectProperty(STEP)),
+                    "only in a non-transacted session, and not for a large (streamed) message");
+        }
+        if (isPreparation(request) && !replyToOf(request).isEmpty()) {
+            server.getSecurityStore().check(SimpleString.of(replyToOf(request)), CheckType.SEND, session);
+        }
+    }
+
+    private static String replyToOf(Message request) {
+        return SCHEME.matcher(Objects.toString(request.getReplyTo(), "")).replaceFirst("");
+    }
+
     private CompletableFuture<?> prepare(
             ServerSession session, GateQueue queue, Message message, HalfMessage.Sender name) throws Exception {
-        var replyTo = SCHEME.matcher(Objects.toString(message.getReplyTo(), "")).replaceFirst("");
+        var replyTo = replyToOf(message);
         if (replyTo.isEmpty()) {
             throw CmqError.MISSING_PARAMETER.naming("JMSReplyTo");
         }
-        server.getSecurityStore().check(SimpleString.of(replyTo), CheckType.SEND, session);
         message.setAddress(queue.getAddress());
         rules.check(session, message, QueueAddress.destinationOf(queue));
         if (!message.isDurable()) {
@@ -113,10 +130,10 @@ public final class JmsHalfMessageHandler {
         return queues.apply(queue).prepare(message, new HalfMessage.Sender(name.account(), replyTo, name.key()));
     }
 
-    static Message query(HalfMessage half, GateQueue queue, long id) {
+    static Message query(String key, String queue, long id) {
         return new CoreMessage(id, 256)
                 .putStringProperty(STEP, "query")
-                .putStringProperty(ID, half.sender.key())
-                .putStringProperty(QUEUE, queue.getName().toString());
+                .putStringProperty(ID, key)
+                .putStringProperty(QUEUE, queue);
     }
 }

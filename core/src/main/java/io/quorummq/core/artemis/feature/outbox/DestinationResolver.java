@@ -55,27 +55,37 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                     .targets()
                     .createQueueFor(SimpleString.of(envelope.deadLetterOf()), envelope.address());
         }
-        var address = envelope.address();
+        return resolve(new Request(envelope.address(), envelope.routing(), envelope.mark(), false));
+    }
+
+    /** Works like {@link #resolve(Envelope)} for a message that a client has yet to send, and creates nothing. */
+    Destination preview(SendTarget.Key key) throws Exception {
+        var mark = new ForwardMode.Mark(key.isMqtt() ? ForwardMode.MQTT : ForwardMode.CLIENT, key.account());
+        return resolve(new Request(key.address(), new Envelope.Routing(key.routing(), key.isStated()), mark, true));
+    }
+
+    private Destination resolve(Request request) throws Exception {
+        var address = request.address();
         var known = server.getAddressInfo(CompositeAddress.extractAddressName(address));
-        var routing = routingOf(envelope, known);
+        var routing = routingOf(request, known);
         var needsQueue = CompositeAddress.isFullyQualified(address)
                 ? server.locateQueue(CompositeAddress.extractQueueName(address)) == null
                 : routing == RoutingType.ANYCAST && !hasQueue(address);
         if (needsQueue || known == null) {
-            autoCreate(envelope, routing, known, needsQueue);
+            autoCreate(request, routing, known, needsQueue);
         }
         return at(address, routing);
     }
 
-    private @Nullable RoutingType routingOf(Envelope envelope, @Nullable AddressInfo known) {
-        var type = envelope.routing().type();
+    private @Nullable RoutingType routingOf(Request request, @Nullable AddressInfo known) {
+        var type = request.routing().type();
         if (known == null || known.getRoutingTypes().isEmpty()) {
-            return type != null ? type : settingsOf(envelope.address()).getDefaultAddressRoutingType();
+            return type != null ? type : settingsOf(request.address()).getDefaultAddressRoutingType();
         }
-        var isWrongGuess = !envelope.routing().isStated()
+        var isWrongGuess = !request.routing().isStated()
                 && type != null
                 && !known.getRoutingTypes().contains(type);
-        return isWrongGuess || envelope.mode() == ForwardMode.MQTT ? known.getRoutingType() : type;
+        return isWrongGuess || request.mark().mode() == ForwardMode.MQTT ? known.getRoutingType() : type;
     }
 
     /** Returns whether the address has a queue, or an exclusive divert in its place. */
@@ -87,11 +97,11 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
     }
 
     private void autoCreate(
-            Envelope envelope, @Nullable RoutingType routing, @Nullable AddressInfo known, boolean needsQueue)
+            Request request, @Nullable RoutingType routing, @Nullable AddressInfo known, boolean needsQueue)
             throws Exception {
-        var name = CompositeAddress.extractAddressName(envelope.address());
+        var name = CompositeAddress.extractAddressName(request.address());
         var settings = settingsOf(name);
-        var user = envelope.mark().user();
+        var user = request.mark().user();
         var missing = "the " + (needsQueue ? "queue" : "address") + " does not exist";
         var needsAddress =
                 known == null || (routing != null && !known.getRoutingTypes().contains(routing));
@@ -100,7 +110,7 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                 || (needsQueue && !settings.isAutoCreateQueues())) {
             throw NotStoredException.permanent(missing);
         }
-        var queue = QueueConfiguration.of(CompositeAddress.extractQueueName(envelope.address()))
+        var queue = QueueConfiguration.of(CompositeAddress.extractQueueName(request.address()))
                 .setAddress(name)
                 .setRoutingType(routing);
         var needed = Stream.concat(
@@ -110,10 +120,12 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                         : Stream.empty());
         var lacking = security.missingPermission(user, name, needed.toArray(CheckType[]::new));
         if (lacking.isPresent()) {
-            throw NotStoredException.permanent(
+            throw NotStoredException.denied(
                     missing + ", and user " + Accounts.idOf(user) + " lacks permission " + lacking.get());
         }
-        if (needsQueue) {
+        if (request.isPreview()) {
+            create(() -> requireCapacity(needsQueue ? queue : null, name));
+        } else if (needsQueue) {
             if (!queue.getName().equals(name)) {
                 queue.setUser(Accounts.idOf(user));
             }
@@ -124,6 +136,15 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                 return server.addAddressInfo(new AddressInfo(name, routing).setAutoCreated(true));
             });
         }
+    }
+
+    private boolean requireCapacity(@Nullable QueueConfiguration queue, SimpleString address) throws Exception {
+        if (queue == null) {
+            tenants.requireTopicCapacity(address);
+        } else {
+            tenants.requireCapacity(queue);
+        }
+        return true;
     }
 
     private void create(QueueConfiguration queue) throws Exception {
@@ -182,4 +203,6 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
             return new Destination(queue.getAddress(), queue.getRoutingType(), queue, true);
         }
     }
+
+    private record Request(SimpleString address, Envelope.Routing routing, ForwardMode.Mark mark, boolean isPreview) {}
 }

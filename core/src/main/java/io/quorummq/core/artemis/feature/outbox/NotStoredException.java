@@ -6,6 +6,7 @@ final class NotStoredException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final boolean isPermanent;
+    private boolean isDenial;
 
     private NotStoredException(String reason, boolean isPermanent) {
         super(reason, null, false, false);
@@ -15,6 +16,17 @@ final class NotStoredException extends Exception {
     /** Creates the exception for a message that becomes a dead letter. */
     static NotStoredException permanent(String reason) {
         return new NotStoredException(reason, true);
+    }
+
+    /** Works like {@link #permanent} for a producer that lacks a permission. */
+    static NotStoredException denied(String reason) {
+        var denial = permanent(reason);
+        denial.isDenial = true;
+        return denial;
+    }
+
+    boolean isDenial() {
+        return isDenial;
     }
 
     /** Creates the exception for a message that waits in its outbox. */

@@ -40,6 +40,11 @@ public final class OutboxControl {
         this.clock = clock;
     }
 
+    /** Returns the number of messages that wait for an address. */
+    public long count(String address) {
+        return outboxes.find(address).map(outbox -> outbox.queue().getMessageCount()).orElse(0L);
+    }
+
     /** Returns the first messages that wait for an address. This reads from the disk. */
     public List<WaitingMessage> list(String address) {
         var first = outboxes.find(address)

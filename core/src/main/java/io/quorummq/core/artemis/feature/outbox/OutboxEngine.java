@@ -41,6 +41,7 @@ public final class OutboxEngine implements SendStep.Provider {
     private final OutboxRegistry outboxes;
     private final BatchReceiver receiver;
     private final RemoteRouting routing;
+    private final TargetDescriber targets;
     private final long messageBytesMax;
     private final AtomicBoolean isSweeping = new AtomicBoolean();
     private volatile @Nullable Executor receiving;
@@ -67,6 +68,7 @@ public final class OutboxEngine implements SendStep.Provider {
         this.channel = new ForwardingChannel(owners, pause, context.clock());
         this.outboxes = new OutboxRegistry(server, owners, channel, Math.max(OUTBOXES_MIN, queuesMax / 2));
         var destinations = new DestinationResolver(server, tenants, security);
+        this.targets = new TargetDescriber(server, context, destinations);
         this.receiver = new BatchReceiver(
                 server, owners, new BatchDelivery.Factory(server, context, policy, repeatedSends, destinations));
         this.messageBytesMax = Math.min(MESSAGE_BYTES_MAX, context.budget().nodeHeapBytes() / HEAP_DIVISOR);
@@ -152,6 +154,11 @@ public final class OutboxEngine implements SendStep.Provider {
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Describes a name of this shard for the producers of another one. */
+    public SendTarget describe(SendTarget.Key key) throws Exception {
+        return targets.describe(key);
     }
 
     /** Returns the size of the largest message that may pass between shards. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import java.util.EnumSet;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -30,6 +31,26 @@ public final class RemoteQueries {
                 List.of(CompositeAddress.extractQueueName(address), address),
                 true,
                 true,
+                false,
+                -1,
+                false,
+                false,
+                null,
+                false,
+                0,
+                -1L);
+    }
+
+    /** Reports an address whose owner has no queue for it. */
+    public static BindingQueryResult withoutQueue(ActiveMQServer server, SimpleString address, boolean exists) {
+        var name = CompositeAddress.extractAddressName(address);
+        var settings = server.getAddressSettingsRepository().getMatch(name.toString());
+        return new BindingQueryResult(
+                exists,
+                exists ? new AddressInfo(name, EnumSet.allOf(RoutingType.class)) : null,
+                List.of(),
+                settings.isAutoCreateQueues(),
+                settings.isAutoCreateAddresses(),
                 false,
                 -1,
                 false,

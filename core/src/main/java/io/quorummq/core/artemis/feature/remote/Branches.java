@@ -41,12 +41,18 @@ public final class Branches implements ActiveMQServerResourcePlugin {
     private static final Duration POLL_PERIOD = Duration.ofMillis(20);
 
     private final RemoteContext context;
+    private final HeuristicBranches heuristics;
 
     /** A branch stays here until its outcome is durable. */
     private final Map<InternalBranch, Branch> open = new ConcurrentHashMap<>();
 
     Branches(RemoteContext context) {
         this.context = context;
+        this.heuristics = new HeuristicBranches(context);
+    }
+
+    HeuristicBranches heuristics() {
+        return heuristics;
     }
 
     /** Registers a new branch, or one that is loaded from the journal. */
@@ -76,6 +82,7 @@ public final class Branches implements ActiveMQServerResourcePlugin {
 
     /** Commits a branch, and completes when that is durable. A missing branch has ended, unless another leader has it. */
     CompletableFuture<Void> commit(InternalBranch id) {
+        heuristics.onCommit(id);
         var branch = open.get(id);
         return branch == null ? context.confirmLeadership() : branch.end(true);
     }
@@ -97,6 +104,7 @@ public final class Branches implements ActiveMQServerResourcePlugin {
 
     /** Asks for the outcome of the branches that have waited for some time. Must be called several times a second. */
     void check() {
+        heuristics.check();
         open.values().stream()
                 .filter(branch -> branch.age().compareTo(INQUIRY_DELAY) >= 0)
                 .forEach(Branch::inquire);
@@ -151,7 +159,9 @@ public final class Branches implements ActiveMQServerResourcePlugin {
         return open.values().stream()
                 .filter(branch -> branch.id.toString().equals(id) && branch.beginEnding())
                 .findAny()
-                .map(branch -> branch.complete(commits).thenApply(done -> true))
+                .map(branch -> context.write(() -> heuristics.add(branch.id, commits))
+                        .thenCompose(stored -> branch.complete(commits))
+                        .thenApply(done -> true))
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 

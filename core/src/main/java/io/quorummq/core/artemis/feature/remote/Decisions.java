@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.thread.Futures;
+import io.quorummq.core.artemis.extension.RemoteBranches;
+import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.feature.outbox.BinaryFormat;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -32,6 +37,7 @@ public final class Decisions implements ActiveMQServerResourcePlugin {
     static final byte COMMITTED = 1;
     static final byte ROLLED_BACK = 2;
 
+    private static final Duration HEURISTIC_WAIT_MAX = Duration.ofMillis(750);
     private static final Logger LOG = LoggerFactory.getLogger(Decisions.class);
 
     private final RemoteContext context;
@@ -69,6 +75,7 @@ public final class Decisions implements ActiveMQServerResourcePlugin {
             return;
         }
         begin(tx.getID());
+        expectBranches(tx, context.owners()::sharingShards);
         tx.addOperation(new TransactionOperationAbstract() {
             private @Nullable Decision decision;
 
@@ -90,6 +97,21 @@ public final class Decisions implements ActiveMQServerResourcePlugin {
                 end(tx.getID(), null);
             }
         });
+    }
+
+    /** Lets the completion of a prepared transaction find the heuristic outcomes of its branches. A silent shard has none. */
+    void expectBranches(Transaction tx, Supplier<Collection<Integer>> shards) {
+        var question = new Packet(Packet.Kind.HEURISTIC, context.shard(), tx.getID());
+        RemoteBranches branches = commits -> {
+            var outcomes = shards.get().stream()
+                    .filter(shard -> context.mayQuery())
+                    .map(shard -> context.call(shard, question)
+                            .handle((response, failure) -> failure == null ? response[0] : UNDECIDED)
+                            .completeOnTimeout(UNDECIDED, HEURISTIC_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS))
+                    .toList();
+            return RemoteClient.block(context, Futures.allOf(outcomes)).contains(commits ? ROLLED_BACK : COMMITTED);
+        };
+        branches.attachTo(tx);
     }
 
     /** Must be called before an owner is asked to prepare a branch. */

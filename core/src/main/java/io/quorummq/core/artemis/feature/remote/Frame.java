@@ -19,8 +19,15 @@ sealed interface Frame {
         DELETE_ADDRESS,
         MQTT,
         /** Corrects the routing type of a subscription that is stored as a queue. */
-        MAKE_MULTICAST
+        MAKE_MULTICAST,
+        // These need feature level 6, and are sent for NO_CLIENT.
+        DESCRIBE_TARGET,
+        FIND_CLIENT_ID,
+        SEND_CHECK_BACKS
     }
+
+    /** The client of a request that needs no session, and that {@link OwnerQueries} answers. */
+    long NO_CLIENT = 0;
 
     /** What happens to a released message. */
     enum Outcome {

@@ -165,6 +165,8 @@ final class OwnerLink implements Link.Listener {
             }
         } else if (frame instanceof Frame.Close close) {
             Optional.ofNullable(clients.remove(close.client())).ifPresent(OwnerSession::close);
+        } else if (frame instanceof Frame.Request query && query.client() == Frame.NO_CLIENT) {
+            context.execute(() -> answer(query));
         } else if (frame instanceof Frame.Request request) {
             serve(request.call(), request.client(), client -> client.execute(request.operation(), request.arguments()));
         } else if (frame instanceof Frame.Send send) {
@@ -177,6 +179,14 @@ final class OwnerLink implements Link.Listener {
         } else {
             throw new IllegalArgumentException(
                     "unexpected frame " + frame.getClass().getSimpleName());
+        }
+    }
+
+    private void answer(Frame.Request query) {
+        try {
+            link.send(response(query.call(), new OwnerQueries(context).answer(query.operation(), query.arguments()), null));
+        } catch (Exception e) {
+            link.send(response(query.call(), List.of(), e));
         }
     }
 

@@ -135,12 +135,12 @@ record OwnerRequests(RemoteContext context, OwnerSession client) {
         }
     }
 
-    /** Routes a reply, unless its temporary queue or topic is gone. */
+    /** Routes a reply or a half message, unless its queue or topic is gone. */
     void send(Frame.Send send) throws Exception {
         var session = client.session();
         var address = SimpleString.of(send.address());
         if (session.getAddress(address) == null) {
-            throw new ActiveMQNonExistentQueueException("temporary queue " + address + " no longer exists");
+            throw new ActiveMQNonExistentQueueException("queue " + address + " no longer exists");
         }
         var message = send.message().decode(context.server().getStorageManager());
         try {

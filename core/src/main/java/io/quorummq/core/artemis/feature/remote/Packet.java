@@ -9,7 +9,7 @@ import java.util.List;
  * One request between two shards.
  *
  * @param source the shard that sends it
- * @param id the link, or for {@link Kind#INQUIRE} and {@link Kind#COMMIT} the transaction
+ * @param id the link, or the transaction for a kind that belongs to no link
  */
 @SuppressWarnings("EnumOrdinal") // Kind documents that its order is sent.
 record Packet(Kind kind, int source, long id, List<byte[]> frames) {
@@ -28,7 +28,9 @@ record Packet(Kind kind, int source, long id, List<byte[]> frames) {
         /** Asks the coordinator for the outcome of a transaction. */
         INQUIRE,
         /** Tells an owner to commit its branch. The response confirms that this is durable. */
-        COMMIT
+        COMMIT,
+        /** Asks an owner how an operator has ended its branch, if one has. It needs feature level 6. */
+        HEURISTIC
     }
 
     Packet(Kind kind, int source, long id) {

@@ -54,6 +54,11 @@ final class ProxyLink implements Link.Listener {
         return response;
     }
 
+    /** Sends a request that belongs to no client. */
+    CompletableFuture<List<String>> query(Frame.Operation operation, List<String> arguments) {
+        return call(call -> new Frame.Request(call, Frame.NO_CLIENT, operation, arguments));
+    }
+
     /** Returns the client's number, and introduces the client to the owner unless that was done. */
     synchronized long introduce(RemoteClient client) {
         if (!client.isClosed() && clients.putIfAbsent(client.number(), client) == null) {

@@ -217,7 +217,8 @@ final class RemoteAcks extends TransactionOperationAbstract {
             afterVotes(earlier, false, () -> requirePrepared(ended), abort);
             return;
         }
-        collect();
+        var shards = collect();
+        decisions.expectBranches(tx, () -> shards);
         afterVotes(
                 vote(false),
                 true,

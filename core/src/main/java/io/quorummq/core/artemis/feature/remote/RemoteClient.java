@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.jspecify.annotations.Nullable;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.tenant.Tenant;
@@ -66,6 +69,10 @@ final class RemoteClient {
         return number;
     }
 
+    String account() {
+        return account;
+    }
+
     QueueLocator queues() {
         return queues;
     }
@@ -118,6 +125,16 @@ final class RemoteClient {
     private CompletableFuture<List<String>> request(ProxyLink owner, Frame.Operation operation, String... arguments) {
         var client = owner.introduce(this);
         return owner.call(call -> new Frame.Request(call, client, operation, List.of(arguments)));
+    }
+
+    /** Has another shard route a message in the client's session there. */
+    CompletableFuture<List<String>> send(
+            int shard, SimpleString address, @Nullable RoutingType routing, EncodedMessage message) {
+        return shared.links().with(shard, owner -> {
+            var client = owner.introduce(this);
+            return owner.call(call ->
+                    new Frame.Send(call, client, address.toString(), routing == null ? -1 : routing.getType(), message));
+        });
     }
 
     synchronized void addDetachment(CompletableFuture<Void> detached) {

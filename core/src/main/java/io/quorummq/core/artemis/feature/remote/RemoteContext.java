@@ -106,6 +106,11 @@ final class RemoteContext {
         return transport != null && engine.level().allows(FeatureLevel.REMOTE_CONSUMERS);
     }
 
+    /** Returns whether the other shards answer {@link OwnerQueries}. */
+    boolean mayQuery() {
+        return transport != null && engine.level().allows(FeatureLevel.SHARD_QUERIES);
+    }
+
     /** Returns whether the engine is about to stop, and delivers nothing more to other shards. */
     boolean isDraining() {
         return isDraining;

@@ -42,6 +42,7 @@ public final class RemoteEngine implements EnginePart {
     private final Decisions decisions;
     private final RemoteClient.Shared shared;
     private final RemoteReplies replies;
+    private final RemoteTargets targets;
     private final Map<Integer, OwnerLink> served = new ConcurrentHashMap<>();
     private final Map<ClientKey, RemoteNames> clients = new ConcurrentHashMap<>();
     private final AtomicBoolean isChecking = new AtomicBoolean();
@@ -55,7 +56,8 @@ public final class RemoteEngine implements EnginePart {
             TenantResolver owners,
             DeferredResponses responses,
             UnconvertibleMessageHandler unconvertible,
-            Supplier<Path> transitDirectory) {
+            Supplier<Path> transitDirectory,
+            Optional<Boolean> checksSends) {
         this.context = new RemoteContext(server, engine, owners, responses, (self, request) -> receive(request));
         this.unconvertible = unconvertible;
         this.branches = new Branches(context);
@@ -67,6 +69,7 @@ public final class RemoteEngine implements EnginePart {
                 new TransitMemory(bytes - bytes / REPLY_PARTS),
                 new TransitFiles(
                         transitDirectory, () -> server.getStorageManager().generateID()));
+        this.targets = new RemoteTargets(context, shared.links(), checksSends);
         this.replies = new RemoteReplies(context, new ReplyWindow(context, bytes / REPLY_PARTS));
     }
 
@@ -87,6 +90,7 @@ public final class RemoteEngine implements EnginePart {
 
     @Override
     public void start() {
+        branches.heuristics().load();
         isStarted = true;
         if (!branches.isEmpty()
                 || !decisions.isEmpty()
@@ -134,7 +138,7 @@ public final class RemoteEngine implements EnginePart {
     }
 
     private RemoteNames register(ClientKey key) {
-        var created = new RemoteNames(new RemoteClient(context, shared, key.connection(), key.account()), replies);
+        var created = new RemoteNames(new RemoteClient(context, shared, key.connection(), key.account()), replies, targets);
         var known = clients.putIfAbsent(key, created);
         if (known != null) {
             return known;
@@ -167,6 +171,10 @@ public final class RemoteEngine implements EnginePart {
         return new MqttShards(context, shared.links());
     }
 
+    public RemoteCheckBacks checkBacks() {
+        return new RemoteCheckBacks(context, shared.links());
+    }
+
     public Branches branches() {
         return branches;
     }
@@ -189,7 +197,7 @@ public final class RemoteEngine implements EnginePart {
     }
 
     private CompletableFuture<byte[]> dispatch(Packet packet) {
-        var isOfLink = packet.kind() != Packet.Kind.INQUIRE && packet.kind() != Packet.Kind.COMMIT;
+        var isOfLink = packet.kind().compareTo(Packet.Kind.INQUIRE) < 0;
         if (!isStarted || (context.isStopping() && isOfLink)) {
             throw new IllegalStateException("the shard's broker is not running");
         }
@@ -208,6 +216,9 @@ public final class RemoteEngine implements EnginePart {
             case PROXY_CLOSED -> discard(toOwner);
             case OWNER_CLOSED -> discard(shared.links().find(packet.source(), packet.id()));
             case INQUIRE -> CompletableFuture.completedFuture(packet.id()).thenComposeAsync(decisions::outcomeOf, pool);
+            case HEURISTIC ->
+                CompletableFuture.completedFuture(
+                        new byte[] {branches.heuristics().outcomeOf(new InternalBranch(packet.source(), packet.id()))});
             case COMMIT ->
                 CompletableFuture.completedFuture(new InternalBranch(packet.source(), packet.id()))
                         .thenComposeAsync(branches::commit, pool)

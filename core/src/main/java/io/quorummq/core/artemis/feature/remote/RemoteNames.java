@@ -38,11 +38,13 @@ public final class RemoteNames {
     private final RemoteClient client;
     private final QueueLocator queues;
     private final RemoteReplies replies;
+    private final RemoteSends sends;
 
     /** The last queue that was reported as missing although a shard had not responded. */
     private volatile @Nullable SimpleString unconfirmed;
 
-    RemoteNames(RemoteClient client, RemoteReplies replies) {
+    RemoteNames(RemoteClient client, RemoteReplies replies, RemoteTargets targets) {
+        this.sends = new RemoteSends(client, replies, targets);
         this.context = client.context();
         this.client = client;
         this.queues = client.queues();
@@ -329,9 +331,17 @@ public final class RemoteNames {
         return Optional.of(resultOf(new RemoteQueue(queue, 0, 0), true));
     }
 
-    /** Sends a message to an address that {@link #findTemporary} has just found, at once or when the transaction has committed. */
-    public void reply(SimpleString address, @Nullable RoutingType routing, Message message, @Nullable Transaction tx)
-            throws Exception {
-        replies.send(client, address, routing, message, tx);
+    public RemoteSends sends() {
+        return sends;
+    }
+
+    /** Completes with whether a client of another shard has this ID, which includes the tenant's prefix. It never fails. */
+    public CompletableFuture<Boolean> findClientId(String id) {
+        return ClientIds.findElsewhere(client, id);
+    }
+
+    /** Blocks until {@link #findClientId} has its result. */
+    public boolean hasClientId(String id) throws Exception {
+        return client.block(findClientId(id));
     }
 }

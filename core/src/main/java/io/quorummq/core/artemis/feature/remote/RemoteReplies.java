@@ -156,14 +156,7 @@ final class RemoteReplies {
             @Nullable RoutingType routing,
             EncodedMessage message) {
         memory.add(message.size());
-        return client.shared()
-                .links()
-                .with(shard, owner -> {
-                    var number = owner.introduce(client);
-                    return owner.call(call -> new Frame.Send(
-                            call, number, address.toString(), routing == null ? -1 : routing.getType(), message));
-                })
-                .handle((done, failure) -> onSent(address, message, failure));
+        return client.send(shard, address, routing, message).handle((done, failure) -> onSent(address, message, failure));
     }
 
     private void requireSize(SimpleString address, long bytes) throws ActiveMQException {

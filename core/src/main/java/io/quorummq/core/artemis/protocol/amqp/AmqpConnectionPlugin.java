@@ -64,12 +64,13 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             var steps = new BlockingSteps(context);
             context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote, steps));
             context.addEventHandler(
-                    new LinkRoutingHandler(context, address -> rates.apply(connection, address), level));
+                    new LinkRoutingHandler(context, address -> rates.apply(connection, address), level, remote));
             context.addEventHandler(new CoordinatorInstaller(context));
             context.addEventHandler(new IdleTimeoutHandler(context));
             var usage = limits.of(connection);
             var endpoints = new EndpointLimits(context, usage, limits);
             context.addEventHandler(endpoints);
+            context.addEventHandler(new SoleConnectionCheck(context, remote, steps));
             context.addEventHandler(steps);
             usage.whenClosed(() -> context.runLater(endpoints::releaseAll));
             if (context.getSaslClientFactory() == null

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_CONTROL_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 
@@ -37,22 +38,31 @@ final class LinkRoutingHandler implements EventHandler {
     private final AMQPConnectionContext connection;
     private final Function<@Nullable SimpleString, SendRateLimits> rates;
     private final FeatureLevel level;
+    private final RemoteEngine remote;
 
     LinkRoutingHandler(
             AMQPConnectionContext connection,
             Function<@Nullable SimpleString, SendRateLimits> rates,
-            FeatureLevel level) {
+            FeatureLevel level,
+            RemoteEngine remote) {
+        this.remote = remote;
         this.rates = rates;
         this.level = level;
         this.connection = connection;
     }
 
     @Override
-    public void onInit(Link link) {
+    public void onInit(Link link) throws Exception {
         if (link instanceof Receiver receiver
                 && link.getRemoteTarget() instanceof Target target
                 && !isBrokerLink(receiver, target)) {
-            link.attachments().set(AmqpSupport.AMQP_LINK_INITIALIZER_KEY, Runnable.class, () -> open(receiver));
+            var check = RemoteTargetCheck.of(connection, receiver, target, remote).orElse(null);
+            Runnable open = () -> open(receiver, check);
+            link.attachments()
+                    .set(
+                            AmqpSupport.AMQP_LINK_INITIALIZER_KEY,
+                            Runnable.class,
+                            check == null ? open : new BlockingSteps.Initializer(check.session(), check::ask, open));
         }
     }
 
@@ -99,7 +109,7 @@ final class LinkRoutingHandler implements EventHandler {
                         && target.getAddress().startsWith(ProtonProtocolManager.MIRROR_ADDRESS));
     }
 
-    private void open(Receiver receiver) {
+    private void open(Receiver receiver, @Nullable RemoteTargetCheck check) {
         receiver.setSource(receiver.getRemoteSource());
         receiver.setTarget(receiver.getRemoteTarget());
         try {
@@ -107,7 +117,12 @@ final class LinkRoutingHandler implements EventHandler {
                     .getSessionExtension(receiver.getSession())
                     .addReceiver(
                             receiver,
-                            (session, link) -> new RateLimitedReceiver(connection, session, link, rates, level));
+                            (session, link) -> {
+                                if (check != null) {
+                                    check.throwRejection();
+                                }
+                                return new RateLimitedReceiver(connection, session, link, rates, level);
+                            });
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

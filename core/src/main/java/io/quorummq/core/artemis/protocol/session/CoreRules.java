@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
@@ -20,12 +21,18 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         return session.remote().flatMap(others -> others.queryTemporary(name));
     }
 
-    /** The client would create a missing temporary queue, or report it without the reason. */
+    /** The client would create a missing temporary queue, or report it without the reason. A producer must learn of a
+     * missing destination now, because it does not wait for the response to a non-persistent send. */
     @Override
     public Optional<BindingQueryResult> substituteBindings(SimpleString address) throws Exception {
-        return session.shardRules().isRemoteTemporary(address)
-                ? Optional.of(RemoteQueries.bindings(address))
-                : Optional.empty();
+        if (session.shardRules().isRemoteTemporary(address)) {
+            return Optional.of(RemoteQueries.bindings(address));
+        }
+        var others = session.remoteAt(address).filter(any -> session.shardRules().isRemote(address));
+        var missing = others.isPresent()
+                ? others.get().sends().findMissing(session.names().queue(address))
+                : Optional.<SendTarget>empty();
+        return missing.map(target -> RemoteQueries.withoutQueue(server, address, target.hasAddress()));
     }
 
     /** Keeps a producer independent of the shard that has its queue. */

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import io.quorummq.core.artemis.feature.remote.RemoteSends;
+import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
 import io.quorummq.core.artemis.limit.SessionUsage;
@@ -76,7 +79,7 @@ record SessionSendRules(
         return bare.equals(named) ? named : CompositeAddress.extractAddressName(bare);
     }
 
-    /** Returns the address at which Artemis is to route the message, or an empty result for a half message or a reply to another shard. */
+    /** Returns the address at which Artemis is to route the message, or an empty result for a half message, or a reply to another shard. */
     private Optional<SimpleString> admit(
             @Nullable Transaction tx, @Nullable SimpleString address, RoutingType routing, Message message)
             throws Exception {
@@ -93,6 +96,7 @@ record SessionSendRules(
                 admission.requestIds().beforeSend(session, tx, message, bare);
                 session.remote()
                         .orElseThrow()
+                        .sends()
                         .reply(
                                 bare,
                                 session.getRoutingTypeFromPrefix(named, routing),
@@ -117,6 +121,13 @@ record SessionSendRules(
         try {
             var queue = admission.queueAt(withoutPrefix(named));
             admission.admit(session, tx, own, queue, message);
+            var others = shardRules.isRemote(own) ? session.remote().orElse(null) : null;
+            if (others != null) {
+                var prefix = session.getRoutingTypeFromPrefix(address == null ? named : address, null);
+                var destination = others.sends()
+                        .to(own, prefix == null ? routing : prefix, prefix != null || message.getRoutingType() != null);
+                return admitRemote(tx, others.sends(), destination, message) ? Optional.of(named) : Optional.empty();
+            }
             var isHalf = queue != null
                     && routing != RoutingType.MULTICAST
                     && JmsHalfMessageHandler.isTransactionRequest(queue, message);
@@ -133,6 +144,31 @@ record SessionSendRules(
             throw failTransaction(tx, new SendRejectedException(halfMessageError.message()));
         }
         return Optional.of(named);
+    }
+
+    /** Returns true if the message is to be forwarded, and false for a half message, which its owner has then handled. */
+    private boolean admitRemote(@Nullable Transaction tx, RemoteSends others, SendTarget.Key destination, Message message)
+            throws Exception {
+        var address = destination.address();
+        var isHalf = destination.routing() != RoutingType.MULTICAST
+                && JmsHalfMessageHandler.hasStep(message)
+                && others.takesHalfMessages(destination);
+        if (!isHalf || JmsHalfMessageHandler.isPreparation(message)) {
+            applyPolicies(tx, address, message, !session.skipsPermissions());
+        }
+        try {
+            if (isHalf) {
+                admission.halfMessages().check(session, message, tx != null && !session.commitsEachSend());
+                others.sendHalfMessage(address, message);
+            } else {
+                others.check(destination, message);
+            }
+            return !isHalf;
+        } catch (ActiveMQNonExistentQueueException missing) {
+            throw reject(tx, message, shardRules.protocol().missingQueueError(String.valueOf(missing.getMessage())));
+        } catch (ActiveMQException rejection) {
+            throw reject(tx, message, rejection);
+        }
     }
 
     /**
@@ -157,14 +193,17 @@ record SessionSendRules(
             }
             plugins.apply(CredentialSecurityManager.accountOf(session), address, message);
         } catch (ActiveMQException rejection) {
-            if (message instanceof LargeServerMessage large) {
-                large.deleteFile();
-            }
-            if (rejection instanceof PolicyRejectionException || rejection instanceof SendRejectedException) {
-                usage.connection().noteRejectedSend(rejection);
-            }
-            throw failTransaction(tx, rejection);
+            throw reject(tx, message, rejection);
         }
+    }
+
+    /** Does for a message that Artemis has not seen what it would do after a rejection. */
+    private ActiveMQException reject(@Nullable Transaction tx, Message message, ActiveMQException reason) throws Exception {
+        if (message instanceof LargeServerMessage large) {
+            large.deleteFile();
+        }
+        usage.connection().noteRejectedSend(reason);
+        return failTransaction(tx, reason);
     }
 
     private void checkDestination(SimpleString address, Message message)
@@ -173,7 +212,9 @@ record SessionSendRules(
         if (!names.isVisible(address)) {
             throw names.notFoundError(address);
         }
-        if (shardRules.isRemote(address) && JmsHalfMessageHandler.hasStep(message)) {
+        if (shardRules.isRemote(address)
+                && JmsHalfMessageHandler.hasStep(message)
+                && session.remote().filter(others -> others.sends().supportsHalfMessages()).isEmpty()) {
             // Forwarding would deliver the message before it is committed.
             shardRules.requireLocal(address);
         }

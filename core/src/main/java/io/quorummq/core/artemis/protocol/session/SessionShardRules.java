@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import org.apache.activemq.artemis.api.core.client.ClientSession;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -76,5 +77,16 @@ record SessionShardRules(
                 && !(connection instanceof DelegatedLogin)
                 && (!isCreatedAsTemporary || !protocol.ownsTemporaryQueue(address))
                 && isRemoteTemporary(address);
+    }
+
+    /** Takes back a core client's new ID, and returns false, if a client of another shard has it. Other metadata is kept. */
+    boolean keepsClientId(String key, String id) throws Exception {
+        var others = names.remote().filter(any -> key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY));
+        if (others.isEmpty() || !others.get().hasClientId(id)) {
+            return true;
+        }
+        names.session().addMetaData(key, "");
+        connection.setClientID(null);
+        return false;
     }
 }

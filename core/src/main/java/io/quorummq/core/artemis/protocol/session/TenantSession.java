@@ -86,7 +86,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private volatile boolean skipsPermissions;
 
     /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
-    private final boolean beginsOpenWireTransactions;
+    final boolean beginsOpenWireTransactions;
 
     /** Creates a session with the same arguments that Artemis uses for its own. */
     public TenantSession(
@@ -459,7 +459,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public boolean addUniqueMetaData(String key, String data) throws Exception {
         checkClientId(key, data);
-        return super.addUniqueMetaData(key, names.tenant().addressOf(data));
+        var own = names.tenant().addressOf(data);
+        return super.addUniqueMetaData(key, own) && shardRules.keepsClientId(key, own);
     }
 
     /**
@@ -638,12 +639,14 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
         var branch = resources.peek(xid);
         XaErrors.checkPhase(branch, onePhase);
+        resources.completeIfMixed(xid, true, remotingConnection);
         XaErrors.reportRollback(branch, () -> super.xaCommit(xid, onePhase));
     }
 
     @Override
     public synchronized void xaRollback(Xid xid) throws Exception {
         XaErrors.checkNotSuspended(resources.peek(xid));
+        resources.completeIfMixed(xid, false, remotingConnection);
         super.xaRollback(xid);
     }
 

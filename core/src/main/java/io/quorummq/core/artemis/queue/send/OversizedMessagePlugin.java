@@ -38,9 +38,13 @@ public final class OversizedMessagePlugin implements SendStep {
      * the bridge's property.
      */
     static void claimIfBridged(Message message) {
-        if (message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null) {
+        if (isBridged(message)) {
             message.setUserContext(OversizedMessagePlugin.class, true);
         }
+    }
+
+    public static boolean isBridged(Message message) {
+        return message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null;
     }
 
     /** Returns whether this plugin checks the size of the message, so that it must not be rejected for it. */

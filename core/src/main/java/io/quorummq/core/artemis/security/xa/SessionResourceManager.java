@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security.xa;
 
+import io.quorummq.core.artemis.extension.RemoteBranches;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
+import javax.transaction.xa.XAException;
+import java.util.Optional;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.security.XaCompletion;
 import io.quorummq.core.artemis.security.XaCompletion.Kind;
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SessionResourceManager(
         ResourceManager engine,
+        StorageManager storage,
         XaBranchTracker branches,
         DeferredResponses answers,
         XaOwnerRegistry owners,
@@ -64,6 +70,7 @@ public record SessionResourceManager(
         if (isCommit) {
             XaErrors.checkPhase(peek(xid), request.kind() == Kind.ONE_PHASE_COMMIT);
         }
+        completeIfMixed(xid, isCommit, request.connection());
         var tx = removeTransaction(xid, request.connection());
         if (tx == null) {
             throw XaErrors.missing(xid, engine);
@@ -72,6 +79,28 @@ public record SessionResourceManager(
             XaErrors.reportRollback(tx, tx::commit);
         }
         return tx;
+    }
+
+    /**
+     * Completes a prepared branch and throws {@code XA_HEURMIX} if an operator has given its part on another shard the other outcome.
+     * That outcome is reported for the branch until it is forgotten.
+     */
+    public void completeIfMixed(Xid xid, boolean commits, RemotingConnection connection) throws Exception {
+        var prepared = Optional.ofNullable(peek(xid)).filter(tx -> tx.getState() == State.PREPARED);
+        var parts = prepared.flatMap(RemoteBranches::of).orElse(null);
+        var tx = parts != null && parts.contradict(commits) ? engine.removeTransaction(xid, connection) : null;
+        if (tx == null) {
+            return;
+        }
+        engine.putHeuristicCompletion(storage.storeHeuristicCompletion(xid, !commits), xid, !commits);
+        if (commits) {
+            tx.commit(false);
+        } else {
+            tx.rollback();
+        }
+        throw new ActiveMQXAException(
+                XAException.XA_HEURMIX,
+                "An operator has " + (commits ? "rolled back" : "committed") + " the part of branch " + xid + " on another shard");
     }
 
     /** Returns a branch without holding the response. A commit or rollback that waited for the prepare would wait for itself. */

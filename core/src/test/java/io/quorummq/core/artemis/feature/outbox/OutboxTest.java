@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.FeatureLevel;
 import static io.quorummq.core.artemis.engine.ForwardingShards.numbered;
 import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,6 +77,8 @@ final class OutboxTest {
                         xml -> RawProducer.withProtocols(xml)
                                 .replace("</address-settings>", SETTINGS)
                                 .replace("<journal-file-size>1M", "<journal-file-size>10M")));
+        // Without the check of remote sends, every rejection happens on the owner.
+        shards.source.upgradedFrom(FeatureLevel.REMOTE_CONSUMERS);
         producers = new ProtocolTestClients(shards.source);
         consumers = new ProtocolTestClients(shards.owner);
     }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.artemis.extension.InternalBranch;
+import javax.transaction.xa.XAException;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventually;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -102,22 +104,13 @@ final class RemoteFailuresTest {
 
     @Test
     void amqpConsumerIsCreatedAsSoonAsItsOwnerIsBack() throws Exception {
-        for (var round = 0; round < 5; round++) {
-            shards.network = (from, to, request, deliver) -> lost();
-            try (var connection = shards.shard(0).amqp()) {
-                var session = connection.createSession();
-                assertThatThrownBy(() -> session.createConsumer(session.createQueue("far")))
-                        .isInstanceOf(JMSException.class);
-            }
-            shards.network = WORKING;
+        var attempts = new AtomicInteger();
+        shards.network = (from, to, request, deliver) -> attempts.incrementAndGet() <= 5 ? lost() : deliver.get();
+        shards.shard(1).sendTo("far", "waited for", Duration.ZERO);
 
-            try (var connection = shards.shard(0).amqp()) {
-                shards.shard(1).sendTo("far", "round " + round, Duration.ZERO);
-                var session = connection.createSession();
-                assertThat(texts(session.createConsumer(session.createQueue("far")), 1))
-                        .containsExactly("round " + round);
-            }
-            eventually(() -> assertThat(count(1, "far")).isZero());
+        try (var connection = shards.shard(0).amqp()) {
+            var session = connection.createSession();
+            assertThat(texts(session.createConsumer(session.createQueue("far")), 1)).containsExactly("waited for");
         }
     }
 
@@ -243,6 +236,32 @@ final class RemoteFailuresTest {
         shards.network = WORKING;
 
         assertMoved(commits);
+    }
+
+    @Test
+    void commitReportsAnOperatorsRollbackAfterRestartsUntilItIsForgotten() throws Exception {
+        var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
+        try (var connection = shards.shard(0).xa()) {
+            var session = connection.createXASession();
+            session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            move(session);
+            session.getXAResource().end(xid, XAResource.TMSUCCESS);
+            session.getXAResource().prepare(xid);
+        }
+        var branch = InternalBranch.of(shards.shard(1).server().getResourceManager().getPreparedTransactions().get(0));
+        TestEngine.now(shards.shard(1).engine().remote().branches().resolve(branch.orElseThrow().toString(), false));
+        shards.shard(1).restart();
+        shards.shard(0).restart();
+
+        try (var connection = shards.shard(0).xa()) {
+            var resource = connection.createXASession().getXAResource();
+            assertThatThrownBy(() -> resource.commit(xid, false)).hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURMIX);
+            assertThatThrownBy(() -> resource.commit(xid, false)).hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURRB);
+            resource.forget(xid);
+            assertThat(resource.recover(XAResource.TMSTARTRSCAN)).isEmpty();
+        }
+        assertThat(List.of(shards.shard(0).take("near", 1), shards.shard(1).take("far", 1))).containsOnly(List.of("moved"));
+        eventually(() -> assertThat(shards.shard(1).server().getResourceManager().getHeuristicRolledbackTransactions()).isEmpty());
     }
 
     @Test

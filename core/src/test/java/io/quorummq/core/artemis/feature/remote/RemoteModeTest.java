@@ -37,13 +37,12 @@ final class RemoteModeTest {
             RequestReplyTest.class,
             SelectorNamesTest.class);
 
-    /** These look for a connection's state on the shard of its destinations, or need that shard to reject a send. */
+    /** These look for a connection's state on the shard of its destinations. */
     private static final Set<String> FOR_ONE_SHARD = Set.of(
             "temporaryTopicIsRemovedWithSubscriptionThatOutlivesItsOwner",
             "connectionCloseListenersAreCalled",
             "ownerlessSessionPassesToFirstUserWithConsumePermission",
-            "unreadableRecordsDisableOnlyTheirOwnSessions",
-            "rejectedMessageIsReportedAndNotAcknowledged");
+            "unreadableRecordsDisableOnlyTheirOwnSessions");
 
     @Test
     void jmsContractHoldsAcrossShards() {

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.outbox;
+
+import java.util.Optional;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import io.quorummq.core.artemis.feature.outbox.SendTarget.State;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.queue.send.ClientSend;
+import io.quorummq.core.queue.QueueAttribute;
+import org.apache.activemq.artemis.api.core.RoutingType;
+
+/** Tells another shard which of its clients' messages this one would reject if they were sent here. */
+record TargetDescriber(ActiveMQServer server, EngineContext context, DestinationResolver destinations) {
+    SendTarget describe(SendTarget.Key key) throws Exception {
+        var address = CompositeAddress.extractAddressName(key.address());
+        var hasAddress = server.getAddressInfo(address) != null;
+        if (key.isMqtt() && context.part(MessageRetainer.class).literalTopic(key.address()).isPresent()) {
+            return SendTarget.UNKNOWN;
+        }
+        DestinationResolver.Destination destination;
+        try {
+            destination = destinations.preview(key);
+        } catch (NotStoredException e) {
+            var state = e.isDenial() ? State.DENIED : State.MISSING;
+            return e.isPermanent() ? rejecting(state, "cannot send to " + key.address() + ": " + e.reason(), hasAddress) : SendTarget.UNKNOWN;
+        }
+        var paging = server.getPagingManager();
+        if (paging.isDiskFull()) {
+            return rejecting(State.FULL, "the disk of the shard that has " + address + " is full", hasAddress);
+        }
+        var pages = hasAddress ? paging.getPageStore(address) : null;
+        if (pages != null && pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.FAIL && pages.isFull()) {
+            return rejecting(State.FULL, "address " + address + " is full", true);
+        }
+        var queue = new QueueLookup(server, context.queues())
+                .queueAt(key.address())
+                .filter(found -> destination.routing() == null || destination.routing() == found.getRoutingType());
+        return new SendTarget(
+                State.OPEN,
+                "",
+                hasAddress,
+                queue.flatMap(ClientSend::rulesOf),
+                queue.map(GateQueue::getMessageCount).orElse(0L),
+                queue.flatMap(found -> found.rules().record())
+                        .filter(record -> QueueAttribute.TRANSACTION.of(record.attributes()) == 1)
+                        .isPresent());
+    }
+
+    private static SendTarget rejecting(State state, String reason, boolean hasAddress) {
+        return new SendTarget(state, reason, hasAddress, Optional.empty(), 0, false);
+    }
+}

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import org.apache.activemq.artemis.api.core.client.ClientSession;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.qpid.proton.engine.EndpointState;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.thread.Futures;
+import io.quorummq.core.Accounts;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.server.ServerSession;
+
+/**
+ * Keeps JMS client IDs unique across shards. A connection first takes its ID on its own shard and then asks the others, so two
+ * that race cannot both keep it. As on one shard, each protocol has its own IDs.
+ */
+final class ClientIds {
+    /** Qpid JMS and ActiveMQ Classic generate an ID with this prefix for every connection that has none. */
+    private static final String GENERATED = "ID:";
+
+    private static final Duration RESPONSE_MAX = Duration.ofMillis(750);
+
+    private ClientIds() {}
+
+    /** A shard that does not respond counts as having no connections, because a failover would close them. */
+    static CompletableFuture<Boolean> findElsewhere(RemoteClient client, String id) {
+        var context = client.context();
+        if (!context.mayQuery() || client.tenant().nameOf(id).startsWith(GENERATED)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        var question = List.of(client.connection().getProtocolName(), id, Accounts.idOf(client.account()));
+        return Futures.allOf(client.visibleShards().stream()
+                        .filter(shard -> shard != context.shard())
+                        .map(shard -> client.shared()
+                                .links()
+                                .withUnlessStalled(shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question))
+                                .exceptionally(unavailable -> List.of())
+                                .completeOnTimeout(List.of(), RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS))
+                        .toList())
+                .thenApply(answers -> answers.stream().anyMatch(holders -> !holders.isEmpty()));
+    }
+
+    /** Returns the ID if a connection has it. One of the asking user does not count, because that login has moved away. */
+    static List<String> answer(ActiveMQServer server, List<String> question) {
+        var id = question.get(1);
+        var holders = question.get(0).equals("CORE")
+                ? Stream.ofNullable(server.lookupSession(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY, id))
+                        .map(ServerSession::getRemotingConnection)
+                : server.getRemotingService().getConnections().stream()
+                        .filter(connection -> connection.getProtocolName().equals(question.get(0))
+                                && id.equals(connection.getClientID()));
+        var isTaken = holders.anyMatch(holder -> isOpen(holder)
+                && !CredentialSecurityManager.userOf(holder).orElse("").equals(question.get(2)));
+        return isTaken ? List.of(id) : List.of();
+    }
+
+    private static boolean isOpen(RemotingConnection connection) {
+        return !connection.isDestroyed()
+                && connection.getTransportConnection().isOpen()
+                && (!(connection instanceof ActiveMQProtonRemotingConnection amqp)
+                        || amqp.getAmqpConnection().getHandler().getConnection().getLocalState() == EndpointState.ACTIVE);
+    }
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import java.util.List;
+import io.quorummq.core.artemis.feature.outbox.SendTarget;
+
+/** Answers the questions of other shards that need no session. */
+record OwnerQueries(RemoteContext context) {
+    List<String> answer(Frame.Operation operation, List<String> arguments) throws Exception {
+        return switch (operation) {
+            case DESCRIBE_TARGET -> describe(SendTarget.Key.parse(arguments));
+            case FIND_CLIENT_ID -> ClientIds.answer(context.server(), arguments);
+            case SEND_CHECK_BACKS -> RemoteCheckBacks.answer(context, arguments);
+            default -> throw new IllegalArgumentException("unexpected operation " + operation);
+        };
+    }
+
+    private List<String> describe(SendTarget.Key key) throws Exception {
+        if (context.owners().isRemote(key.address().toString())) {
+            throw new ShardUnavailableException(key.address() + " is no longer on shard " + context.shard());
+        }
+        return context.outboxes().describe(key).values();
+    }
+}

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import static io.quorummq.core.artemis.message.OpenWire.call;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerSessionPlugin;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.thread.BackgroundTasks;
+
+/**
+ * Rejects an OpenWire connection whose client ID is in use on another shard. Artemis opens the connection on a network
+ * thread, so its response is held, and preceded by an error if need be. A client that reconnects is accepted, as on one shard.
+ */
+public record OpenWireClientIdCheck(ActiveMQServer server, DeferredResponses responses) implements ActiveMQServerSessionPlugin {
+    @Override
+    public void afterCreateSession(ServerSession session) {
+        if (session instanceof TenantSession created && created.beginsOpenWireTransactions && created.remote().isPresent()) {
+            try {
+                check(created);
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError("cannot read the state of an OpenWire connection", e);
+            }
+        }
+    }
+
+    private void check(TenantSession session) throws ReflectiveOperationException {
+        var connection = session.getRemotingConnection();
+        var opening = call(call(connection, "getState"), "getInfo");
+        if ((boolean) call(opening, "isFailoverReconnect")) {
+            return;
+        }
+        var command = (int) call(opening, "getCommandId");
+        var checked = session.remote()
+                .orElseThrow()
+                .findClientId(connection.getClientID())
+                .thenAccept(isTaken -> {
+                    if (isTaken) {
+                        reject(connection, command);
+                    }
+                });
+        responses.hold(server.getStorageManager().getContext(), checked);
+    }
+
+    private static void reject(RemotingConnection connection, int command) {
+        try {
+            var error = Class.forName("javax.jms.InvalidClientIDException")
+                    .getConstructor(String.class)
+                    .newInstance("Client: " + connection.getClientID() + " already connected to another shard");
+            var type = Class.forName("org.apache.activemq.command.ExceptionResponse");
+            var response = type.getConstructor(Throwable.class).newInstance(error);
+            type.getMethod("setCorrelationId", int.class).invoke(response, command);
+            connection
+                    .getClass()
+                    .getMethod("physicalSend", Class.forName("org.apache.activemq.command.Command"))
+                    .invoke(connection, response);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("cannot reject an OpenWire connection", e);
+        } finally {
+            connection.getTransportConnection().close();
+        }
+    }
+}

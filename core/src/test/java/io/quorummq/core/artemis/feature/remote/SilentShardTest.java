@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.remote;
+
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventually;
+import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
+import io.quorummq.core.artemis.engine.LinkedShards;
+import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.engine.ForwardingShards;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.credential.Credential;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.quorummq.core.thread.FutureExecutor;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import jakarta.jms.Message;
+
+/** Tests that only the clients that need a shard wait for it, although all connections share one network thread. */
+final class SilentShardTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final CompletableFuture<Void> thaw = new CompletableFuture<>();
+    private final CountDownLatch asked = new CountDownLatch(1);
+    private LinkedShards shards;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        shards = LinkedShards.start(
+                directory, home -> TestEngine.withBrokerXml(home, xml -> xml.replace("CORE,AMQP", "CORE,AMQP;remotingThreads=1")), "far");
+        shards.requestMax = Duration.ofMinutes(5);
+    }
+
+    @AfterEach
+    void stop() {
+        thaw.complete(null);
+        shards.close();
+    }
+
+    private void freezeOwner() {
+        shards.network = (from, to, request, deliver) -> {
+            if (request.length >= 16) {
+                asked.countDown(); // It is no heartbeat.
+            }
+            return thaw.thenCompose(thawed -> deliver.get());
+        };
+    }
+
+    private static <T> CompletableFuture<T> inBackground(Callable<T> work) {
+        return new FutureExecutor(task -> new Thread(task).start()).call(work);
+    }
+
+    /** Each step here makes Artemis look up a name that any shard might have. */
+    private void useOwnShard() throws JMSException {
+        try (var connection = shards.shard(0).amqp("unrelated")) {
+            var session = connection.createSession();
+            var queue = session.createConsumer(session.createQueue("near"));
+            var subscription = session.createDurableSubscriber(session.createTopic("news"), "all");
+            ForwardingShards.send(session, "near", List.of("queued"));
+            session.createProducer(session.createTopic("news")).send(session.createTextMessage("published"));
+            assertThat(texts(queue, 1)).containsExactly("queued");
+            assertThat(texts(subscription, 1)).containsExactly("published");
+        }
+    }
+
+    @Test
+    void amqpConsumerWaitsAloneAndIsThenServed() throws Exception {
+        shards.shard(1).create("far", QueueAttributes.DEFAULT);
+        shards.shard(1).sendTo("far", "late", Duration.ZERO);
+        try (var connection = shards.shard(0).amqp()) {
+            var session = connection.createSession();
+            freezeOwner();
+            var consumer = inBackground(() -> session.createConsumer(session.createQueue("far")));
+            assertThat(asked.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+
+            useOwnShard();
+
+            assertThat(consumer).isNotDone();
+            thaw.complete(null);
+            assertThat(texts(consumer.get(), 1)).containsExactly("late");
+        }
+    }
+
+    @Test
+    void amqpSubscriptionIsGoneWhenItsClientLearnsSo() throws Exception {
+        try (var connection = shards.shard(0).amqp("subscriber")) {
+            var session = connection.createSession();
+            var subscriber = session.createConsumer(session.createTopic("far-news"));
+            var queue = shards.shard(1).server().getPostOffice().listQueuesForAddress(SimpleString.of("far-news")).get(0);
+            freezeOwner();
+            var closed = inBackground(() -> {
+                subscriber.close();
+                return true;
+            });
+
+            useOwnShard();
+
+            assertThat(closed).isNotDone();
+            thaw.complete(null);
+            assertThat(closed).succeedsWithin(PATIENCE);
+            assertThat(shards.shard(1).server().locateQueue(queue.getName())).isNull();
+        }
+    }
+
+    @Test
+    void subscriberThatStopsReadingHoldsNoMemoryAndMissesNothing() throws Exception {
+        var count = 300;
+        shards.shard(1).create("far", QueueAttributes.DEFAULT);
+        try (var connection = shards.shard(0).amqp()) {
+            var session = connection.createSession();
+            var consumer = session.createConsumer(session.createQueue("far"));
+            var socket = ((NettyConnection) shards.shard(0).server().getRemotingService().getConnections().iterator().next()
+                            .getTransportConnection())
+                    .getChannel().unsafe().outboundBuffer();
+            socket.setUserDefinedWritability(1, false);
+            eventually(() -> assertThat(shards.shard(0).server().getRemotingService().getConnections())
+                    .noneMatch(client -> client.isWritable(() -> {})));
+            var bodies = ForwardingShards.numbered("m", count);
+            bodies.forEach(body -> shards.shard(1).sendTo("far", body, Duration.ZERO));
+
+            eventually(() -> assertThat(shards.shard(1).gate("far").getDeliveringCount()).isZero());
+            eventually(() -> assertThat(shards.shard(0).engine().remote().transitBytes()).isZero());
+            socket.setUserDefinedWritability(1, true);
+
+            assertThat(texts(consumer, count)).isEqualTo(bodies);
+        }
+    }
+}

@@ -9,8 +9,10 @@ import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.json.Json;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,7 @@ public final class DefinitionsExporter {
 
     private final CmqClient client;
     private final Definitions definitions = new Definitions();
+    private final Set<String> withNonDurableSubscribers = new HashSet<>();
 
     private DefinitionsExporter(CmqClient client) {
         this.client = client;
@@ -93,6 +96,8 @@ public final class DefinitionsExporter {
                 definitions.put(
                         Definition.of(DefinitionSection.QUEUES, members),
                         isMqttState ? new Usage(queue.number("messages"), Usage.Owner.BROKER) : Usage.of(queue));
+            } else if (!queue.text("kind").equals("queue")) {
+                withNonDurableSubscribers.add(queue.text("address"));
             }
         }
     }
@@ -119,11 +124,13 @@ public final class DefinitionsExporter {
             definitions.put(Definition.of(DefinitionSection.TOPICS, named), new Usage(0, Usage.Owner.BROKER));
             return;
         }
+        var owner = Usage.of(topic).owner();
+        var isSubscribed = owner == Usage.Owner.DEFINITIONS && withNonDurableSubscribers.contains(name);
         definitions.put(
                 Definition.of(
                         DefinitionSection.TOPICS,
                         client.callAndWait("GetTopicAttributes", named).members()),
-                new Usage(0, Usage.of(topic).owner()));
+                new Usage(0, isSubscribed ? Usage.Owner.SUBSCRIBER : owner));
         for (var listed : PagedListAction.SUBSCRIPTIONS.all(client, named)) {
             var members = new HashMap<>(client.callAndWait(
                             "GetSubscriptionAttributes",

@@ -43,6 +43,10 @@ record DeletionPlanner(ImportPlan plan) {
 
     /** Adds what the deletion of the tenant needs. Its built-in queues go with it, but must have no messages by then. */
     void planEmptyTenant() {
+        // The subscribers are disconnected by then, because their users are deleted first.
+        plan.present().all(DefinitionSection.TOPICS).stream()
+                .filter(topic -> ownerOf(topic) == Usage.Owner.SUBSCRIBER)
+                .forEach(topic -> remove("delete", topic, ImportPhase.DELETED_TOPICS, "DeleteTopic"));
         for (var section : List.of(DefinitionSection.QUEUES, DefinitionSection.TOPICS)) {
             plan.present().all(section).stream()
                     .filter(one -> ownerOf(one) == Usage.Owner.CONFIGURATION

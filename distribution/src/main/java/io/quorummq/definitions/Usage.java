@@ -13,6 +13,8 @@ record Usage(long messages, Owner owner) {
         CONFIGURATION,
         /** It is state of the broker, such as a retained message or the pattern of a wildcard subscription. */
         BROKER,
+        /** It is a topic with a non-durable subscriber, which ends only when its client leaves. */
+        SUBSCRIBER,
         /** The leader is too old to tell. */
         UNKNOWN
     }

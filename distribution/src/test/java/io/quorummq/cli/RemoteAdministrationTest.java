@@ -194,6 +194,8 @@ final class RemoteAdministrationTest {
                 jms.createSharedDurableConsumer(jms.createTopic("prices"), "reader")
                         .close();
                 jms.createConsumer(jms.createTopic("news.#"));
+                jms.createConsumer(jms.createTopic("watched"));
+                jms.createSharedConsumer(jms.createTopic("shared"), "watchers");
                 jms.createProducer().send(jms.createQueue("$sys.mqtt.retain.state"), "on");
 
                 assertThat(own.withInput("{\"format\": 1, \"queues\": [], \"topics\": []}")

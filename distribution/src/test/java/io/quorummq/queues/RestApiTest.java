@@ -175,6 +175,8 @@ final class RestApiTest {
         assertThat(call("POST /users/app/check-key", "{'secretKey': '%s'}".formatted(key)))
                 .containsEntry("valid", false);
         assertWrittenBack("/users/app", "{'roles': [], 'near': 'own'}");
+        assertThat(problem("PATCH /users/app", "{'name': 'app', 'tenant': 'default', 'keys': 1}"))
+                .contains("invalid-request", "tenant");
         assertThat(members(call("GET /users?tenant=first"), "users", "name")).containsExactly("app");
 
         assertThat(problem("PUT /users/app", "")).contains("already-exists");

@@ -51,6 +51,7 @@ final class RestCall {
     private final HttpFields.Mutable responseHeaders;
     private final byte[] body;
     private final ActionParameters parameters = new ActionParameters();
+    private Map<String, Object> givenMembers = Map.of();
     private Map<String, @Nullable Object> members = Map.of();
 
     RestCall(
@@ -99,7 +100,8 @@ final class RestCall {
     static RestCall ofCluster(ContainerRequestContext context, Schema query, Schema members, Schema resource) {
         var call = start(context, query, members);
         RawMessage.rejectUnknownHeaders(call.request.getHeaders(), List.of());
-        call.members = members.writablePart(JsonBody.parse(call.body), resource);
+        call.givenMembers = JsonBody.parse(call.body);
+        call.members = members.writablePart(call.givenMembers, resource);
         call.parameters.addBody(members, call.members);
         return call;
     }
@@ -128,6 +130,13 @@ final class RestCall {
     /** Returns the validated members of the JSON body. */
     Map<String, @Nullable Object> members() {
         return members;
+    }
+
+    /** Rejects a body that was written back with another value for a member that cannot be changed. */
+    void requireUnchanged(String member, String present) {
+        if (!present.equals(givenMembers.getOrDefault(member, present))) {
+            throw ProblemType.INVALID_REQUEST.because("The member " + member + " cannot be changed from " + present);
+        }
     }
 
     /** Returns a name in the path or a parameter that the request must have. */

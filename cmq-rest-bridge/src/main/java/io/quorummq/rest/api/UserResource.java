@@ -111,6 +111,7 @@ public final class UserResource {
         var call = RestCall.ofCluster(context, Schema.NONE, members, USER);
         return call.administer(access -> existing(call, access)
                 .thenCompose(user -> {
+                    call.requireUnchanged("tenant", user.tenant().value());
                     var change = difference(call, user);
                     var roles = change.roles();
                     var changed = roles == null ? user : user.withRoles(roles);

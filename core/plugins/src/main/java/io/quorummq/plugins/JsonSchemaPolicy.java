@@ -23,9 +23,11 @@ import java.util.function.LongConsumer;
  */
 public final class JsonSchemaPolicy implements MessagePolicy {
     private static final String ENFORCE_FORMATS = "quorummq.enforce-formats";
+    private static final String ALLOW_EMPTY = "quorummq.allow-empty";
 
     private final List<Rule> rules = new ArrayList<>();
     private Consumer<String> log = warning -> {};
+    private boolean allowsEmpty;
 
     private record Rule(
             AddressKey key, AddressKey lowercaseKey, BodySchema schema, LongConsumer calls, AtomicBoolean hasWarned) {}
@@ -40,6 +42,7 @@ public final class JsonSchemaPolicy implements MessagePolicy {
         var millis = Long.parseLong(take(settings, CpuBudget.SETTING, "1000", "[1-9][0-9]{1,5}", "10 to 999999"));
         var enforcesFormats =
                 Boolean.parseBoolean(take(settings, ENFORCE_FORMATS, "true", "true|false", "true or false"));
+        allowsEmpty = Boolean.parseBoolean(take(settings, ALLOW_EMPTY, "false", "true|false", "true or false"));
         var schemas = new HashMap<Path, BodySchema>();
         settings.forEach((key, name) -> {
             var file = context.home().resolve(name).toAbsolutePath();
@@ -77,7 +80,10 @@ public final class JsonSchemaPolicy implements MessagePolicy {
         for (var rule : rules) {
             if (rule.key().matches(message.destination())) {
                 rule.calls().accept(1);
-                rule.schema().validate(message.body());
+                var body = message.body();
+                if (body.length > 0 || !allowsEmpty) {
+                    rule.schema().validate(body);
+                }
                 return;
             }
         }

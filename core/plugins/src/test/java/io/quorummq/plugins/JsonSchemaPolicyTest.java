@@ -129,6 +129,15 @@ final class JsonSchemaPolicyTest {
     }
 
     @Test
+    void emptyBodyIsAcceptedOnRequest() throws IOException {
+        settings.put("quorummq.allow-empty", "true");
+        configure("{'type': 'object'}", "#");
+
+        assertThat(send("")).isEqualTo(VALID);
+        assertThat(send(" ")).isNotEqualTo(VALID);
+    }
+
+    @Test
     void urlAsIdFindsTheFileBesideItAndFindingsNameTheirLines() throws IOException {
         write("id.json", "{\n'minumum': 1,\n'format': 'datetime',\n'maximum': 5, 'x-own': 1}");
         var context = configure("{'$id': 'schemas://shop/v1/order', 'properties': {'id': {'$ref': 'id.json'}}}", "#");

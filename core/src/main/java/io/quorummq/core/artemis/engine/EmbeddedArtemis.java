@@ -186,7 +186,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         context.clock(),
                         context.level(),
                         () -> remote().isEnabled()),
-                new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock()),
+                new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock(), server.answers()),
                 new LoadSampler(server, security.owners(), queues.deferred(), System::nanoTime),
                 creationTimes,
                 lists,

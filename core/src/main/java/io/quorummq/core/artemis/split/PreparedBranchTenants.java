@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
@@ -20,8 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
@@ -29,6 +28,7 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.RefsOperation;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerResourcePlugin;
@@ -60,7 +60,8 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, SendS
     private final Credentials credentials;
     private final Set<Branch> prepared = ConcurrentHashMap.newKeySet();
     private final InstantSource clock;
-    private final BooleanSupplier isRunning;
+    private final ActiveMQServer server;
+    private final DeferredResponses responses;
 
     /** The logins that are moving to another shard, with the time until which they cannot prepare a branch. */
     private final Map<String, Instant> departures = new ConcurrentHashMap<>();
@@ -69,12 +70,14 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, SendS
     private final Map<TenantName, Instant> splits = new ConcurrentHashMap<>();
 
     PreparedBranchTenants(
+            ActiveMQServer server,
             TenantResolver tenants,
             XaOwnerRegistry owners,
             Credentials credentials,
             InstantSource clock,
-            BooleanSupplier isRunning) {
-        this.isRunning = isRunning;
+            DeferredResponses responses) {
+        this.server = server;
+        this.responses = responses;
         this.clock = clock;
         this.tenants = tenants;
         this.owners = owners;
@@ -114,8 +117,8 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, SendS
     /** Leaves out the branches of other shards while the engine runs, because they normally end when it stops for a split. */
     private Stream<Branch> obstacles() {
         return prepared.stream()
-                .filter(branch -> !isRunning.getAsBoolean()
-                        || InternalBranch.of(branch.xid).isEmpty());
+                .filter(branch ->
+                        !server.isActive() || InternalBranch.of(branch.xid).isEmpty());
     }
 
     /** Returns a prepared transaction that involves, or may involve, both the tenant and another one. */
@@ -133,7 +136,7 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, SendS
     Optional<Xid> involving(TenantName tenant) {
         var recent = clock.instant().minus(OUTCOME_MAX);
         return obstaclesOf(tenant)
-                .filter(branch -> !isRunning.getAsBoolean() || branch.preparedAt.isBefore(recent))
+                .filter(branch -> !server.isActive() || branch.preparedAt.isBefore(recent))
                 .map(branch -> branch.xid)
                 .findAny();
     }
@@ -211,7 +214,10 @@ final class PreparedBranchTenants implements ActiveMQServerResourcePlugin, SendS
 
         private ActiveMQXAException rejection(String reason) {
             end();
-            LockSupport.parkNanos(REJECTION_DELAY.toNanos());
+            responses.hold(
+                    server.getStorageManager().getContext(),
+                    new CompletableFuture<Void>()
+                            .completeOnTimeout(null, REJECTION_DELAY.toMillis(), TimeUnit.MILLISECONDS));
             return new ActiveMQXAException(XAException.XAER_RMERR, reason + "; roll back and repeat the transaction");
         }
 

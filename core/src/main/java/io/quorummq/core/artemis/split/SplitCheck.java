@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.MatchedNames;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credentials;
@@ -44,10 +45,11 @@ public final class SplitCheck implements SendStep.Provider {
             TenantResolver tenants,
             XaOwnerRegistry owners,
             Credentials credentials,
-            InstantSource clock) {
+            InstantSource clock,
+            DeferredResponses responses) {
         this.server = server;
         this.tenants = tenants;
-        this.branches = new PreparedBranchTenants(tenants, owners, credentials, clock, server::isActive);
+        this.branches = new PreparedBranchTenants(server, tenants, owners, credentials, clock, responses);
     }
 
     @Override

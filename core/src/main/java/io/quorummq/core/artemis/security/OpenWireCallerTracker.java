@@ -60,7 +60,9 @@ public final class OpenWireCallerTracker {
             }
             prefixClientId(command, connection);
             if (command.getClass().getSimpleName().equals("ConsumerInfo")) {
-                consumerIds.complete(command, connection);
+                if (!consumerIds.complete(command, connection)) {
+                    return false;
+                }
                 advisories.subscribe(command, connection);
             }
             unsafe.interceptOpenWire(command);

@@ -2,14 +2,16 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.artemis.message.OpenWire;
-import java.util.Arrays;
 import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +23,20 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
     private static final Logger LOG = LoggerFactory.getLogger(OpenWireConsumerClientIds.class);
     private static final WildcardConfiguration WILDCARDS = new WildcardConfiguration().setAnyWords('>');
 
-    /** Completes a {@code ConsumerInfo} command. */
-    void complete(Object consumer, RemotingConnection connection) throws ReflectiveOperationException {
+    /** Completes a {@code ConsumerInfo} command. Returns false if it must not run, because a shard is unavailable. */
+    boolean complete(Object consumer, RemotingConnection connection) throws ReflectiveOperationException {
+        try {
+            setClientId(consumer, connection);
+            return true;
+        } catch (ActiveMQException unavailable) {
+            // A new subscription would hide the existing one and its messages.
+            LOG.debug("Failed to look up a subscription. Closing the connection.", unavailable);
+            return false;
+        }
+    }
+
+    private void setClientId(Object consumer, RemotingConnection connection)
+            throws ReflectiveOperationException, ActiveMQException {
         var kind = consumer.getClass();
         var destination = kind.getMethod("getDestination").invoke(consumer);
         var id = connection.getClientID();
@@ -49,26 +63,32 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
     }
 
     /** A subscription to several topics has a queue for each, with the topic at the end of its name. */
-    private boolean exists(RemotingConnection connection, String subscription, String topics) {
+    private boolean exists(RemotingConnection connection, String subscription, String topics) throws ActiveMQException {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
-        return Arrays.stream(topics.split(",", -1))
-                .map(topic -> WILDCARDS.convert(topic, wildcards))
-                .anyMatch(address -> {
-                    var name = topics.contains(",") ? subscription + address : subscription;
-                    return find(connection, name)
-                            .filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST
-                                    && queue.getAddress().toString().equals(address))
-                            .isPresent();
-                });
+        for (var topic : topics.split(",", -1)) {
+            var address = WILDCARDS.convert(topic, wildcards);
+            var name = topics.contains(",") ? subscription + address : subscription;
+            // Only a query with the address waits for its shard. Others skip a shard that does not respond.
+            if (find(connection, CompositeAddress.toFullyQualified(address, name))
+                    .filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST
+                            && queue.getAddress().toString().equals(address))
+                    .isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Asks a session, which adds the tenant's prefix and reaches the other shards. */
-    private Optional<QueueQueryResult> find(RemotingConnection connection, String name) {
+    private Optional<QueueQueryResult> find(RemotingConnection connection, String name) throws ActiveMQException {
         for (var session : server.getSessions(connection.getID().toString())) {
             try {
                 return Optional.of(session.executeQueueQuery(SimpleString.of(name)))
                         .filter(QueueQueryResult::isExists);
             } catch (Exception e) {
+                if (e instanceof ActiveMQException error && error.getType() == ActiveMQExceptionType.NOT_CONNECTED) {
+                    throw error;
+                }
                 LOG.debug("Failed to look up a subscription; creating the consumer will fail likewise", e);
             }
         }

@@ -31,6 +31,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.CloseListener;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -45,6 +46,7 @@ public final class ClientAdmission {
     private final CredentialSecurityManager security;
     private final SendPolicy policy;
     private final ReconnectRegistry reconnects;
+    private final WildcardQueueCleaner wildcardQueues;
     private final Supplier<RequestIdTranslator> requestIds;
     private final Set<Object> counted = ConcurrentHashMap.newKeySet();
 
@@ -60,6 +62,7 @@ public final class ClientAdmission {
         this.security = security;
         this.policy = policy;
         this.reconnects = new ReconnectRegistry(server, context.clock());
+        this.wildcardQueues = new WildcardQueueCleaner(server);
     }
 
     public ReconnectRegistry reconnects() {
@@ -68,6 +71,10 @@ public final class ClientAdmission {
 
     ReconnectTokens reconnectTokensOf(ServerSession session) {
         return new ReconnectTokens(reconnects, session, context.level());
+    }
+
+    WildcardQueueCleaner wildcardQueues() {
+        return wildcardQueues;
     }
 
     TenantEngine tenants() {
@@ -168,6 +175,15 @@ public final class ClientAdmission {
             @Nullable GateQueue queue,
             Message message)
             throws SendRejectedException {
+        if (wildcardQueues.isWildcard(address)) {
+            wildcardQueues.deleteIfUnused(session, address);
+            if (security.owners().isRemote(address.toString())) {
+                // Artemis rejects only a message that it routes on this shard.
+                throw new SendRejectedException(ActiveMQMessageBundle.BUNDLE
+                        .wildcardOnProducerNotSupported(address.toString())
+                        .getMessage());
+            }
+        }
         policy.check(SendPath.CLIENT_SESSION, new ClientSend(session, tx, message, address, queue, context.clock()));
     }
 }

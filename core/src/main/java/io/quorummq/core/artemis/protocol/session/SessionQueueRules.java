@@ -14,6 +14,7 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +118,11 @@ record SessionQueueRules(
                 throw names.notFoundError(address);
             }
             shardRules.requireLocal(address);
-            return make.call();
+            var created = make.call();
+            if (created instanceof Queue queue) {
+                admission.wildcardQueues().afterCreate(session, queue);
+            }
+            return created;
         } catch (CmqException tooMany) {
             throw usage.connection().reportToClient(LimitExceededException.of(tooMany));
         } catch (LimitExceededException tooMany) {

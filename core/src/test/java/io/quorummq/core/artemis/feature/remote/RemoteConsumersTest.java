@@ -135,6 +135,14 @@ public final class RemoteConsumersTest {
     }
 
     @Test
+    void sendToAWildcardIsRejectedBeforeItsShardCreatesAQueue() throws Exception {
+        try (var connection = connect(Protocol.AMQP)) {
+            assertThatThrownBy(() -> ForwardingShards.send(connection.createSession(), "far.wild.#", List.of("lost")))
+                    .hasMessageContaining("Wildcard addresses are not supported on producers");
+        }
+    }
+
+    @Test
     void unsubscribingFromAQueueIsRejectedByItsShard() throws Exception {
         var name = "far-no-subscription";
         try (var connection = connect(Protocol.CORE)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.artemis.engine.TestEngine;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -81,6 +82,26 @@ final class MissingQueueSendTest {
             send(transacted, address);
 
             assertThatThrownBy(transacted::commit).hasMessageContaining(address);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rejectedSendToAWildcardLeavesOnlyTheQueuesOfConsumers(boolean isCore) throws Exception {
+        try (var connection = isCore ? engine.core() : engine.amqp()) {
+            var jms = connection.createSession();
+            var mistaken = "mistaken." + isCore + ".#";
+            var consumed = "consumed." + isCore + ".#";
+            jms.createConsumer(jms.createQueue(consumed)).close();
+
+            for (var name : List.of(mistaken, consumed)) {
+                assertThatThrownBy(
+                                () -> jms.createProducer(jms.createQueue(name)).send(jms.createMessage()))
+                        .hasMessageContaining("Wildcard addresses are not supported on producers");
+            }
+
+            assertThat(engine.server().locateQueue(mistaken)).isNull();
+            assertThat(engine.server().locateQueue(consumed)).isNotNull();
         }
     }
 

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -25,6 +27,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
     private final ProxyFeed feed;
     private final ServerSession session;
     private final Object startLock = new Object();
+    private final AtomicLong deliveries = new AtomicLong();
     private volatile boolean isStarted;
     private volatile boolean isQueueDeleted;
 
@@ -119,7 +122,11 @@ public final class RemoteConsumer extends ServerConsumerImpl {
     Optional<Throwable> deliver(ProxyReference ref) throws Exception {
         origin = ref.origin();
         conversionFailure = null;
+        deliveries.incrementAndGet(); // The client can pull again before this method returns.
         proceedDeliver(ref);
+        if (conversionFailure != null) {
+            deliveries.decrementAndGet();
+        }
         return Optional.ofNullable(conversionFailure);
     }
 
@@ -161,8 +168,14 @@ public final class RemoteConsumer extends ServerConsumerImpl {
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public void forceDelivery(long sequence, Runnable then) {
+        var before = deliveries.get();
         promptDelivery();
-        feed.flush(then);
+        feed.flush(() -> {
+            // A message has ended an OpenWire pull. Artemis would take this marker for the end of the next one.
+            if (deliveries.get() == before || !OpenWire.PROTOCOL.equals(getConnectionProtocolName())) {
+                then.run();
+            }
+        });
     }
 
     /** Closes the consumer, and holds the session's responses until the owners have taken their messages back. */

@@ -10,19 +10,60 @@ import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** The special cases of OpenWire. They use reflection, because this module does not depend on the OpenWire classes. */
 record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingConnection connection)
         implements ProtocolRules {
     /** Only this request has the routing type and the filter with which a consumer's queue is to be created. */
     @Override
-    public void onRemoteAutoCreate(QueueConfiguration queue) {
+    public void onRemoteAutoCreate(QueueConfiguration queue) throws Exception {
         if (queue.isFqqn()) {
             names.remote().ifPresent(others -> others.expectConsumerOf(queue));
         }
+        rejectNamesakeOfVirtualTopicQueue(queue);
+    }
+
+    @Override
+    public void beforeCreateQueue(QueueConfiguration queue, ResolvedName address) throws Exception {
+        rejectNamesakeOfVirtualTopicQueue(queue);
+    }
+
+    /**
+     * Keeps a producer from creating {@code Consumer.NAME.VirtualTopic.X} on another shard than that of the topic. Consumers look
+     * for this queue only at the topic, so they would never get the message.
+     */
+    private void rejectNamesakeOfVirtualTopicQueue(QueueConfiguration queue) throws Exception {
+        var owners = names.security().owners();
+        if (!owners.hasRanges(names.tenant())
+                || connection instanceof DelegatedLogin
+                || queue.getRoutingType() != RoutingType.ANYCAST
+                || !queue.getName().equals(queue.getAddress())) {
+            return;
+        }
+        var name = queue.getName().toString();
+        var topic = addressOfConsumers(name);
+        if (owners.shardOf(topic) != owners.shardOf(name)
+                && !names.session()
+                        .executeQueueQuery(CompositeAddress.toFullyQualified(queue.getName(), queue.getName()))
+                        .isExists()) {
+            throw missingQueueError(
+                    "queue " + name + " belongs to a virtual topic; send to the topic " + topic + " instead");
+        }
+    }
+
+    /** Returns the virtual topic to which the acceptor maps the consumers of a queue, or else the queue's name. */
+    private String addressOfConsumers(String queue) throws ReflectiveOperationException {
+        var type = Class.forName("org.apache.activemq.command.ActiveMQQueue");
+        var protocol = call(call(connection, "getContext"), "getBroker");
+        var mapped = protocol.getClass()
+                .getMethod("virtualTopicConsumerToFQQN", type.getSuperclass())
+                .invoke(protocol, type.getConstructor(String.class).newInstance(queue));
+        return CompositeAddress.extractAddressName((String) call(mapped, "getPhysicalName"));
     }
 
     /**

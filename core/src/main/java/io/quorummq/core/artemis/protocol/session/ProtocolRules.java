@@ -49,7 +49,7 @@ interface ProtocolRules {
     }
 
     /** Called when a queue is not auto-created because it belongs to another shard. */
-    default void onRemoteAutoCreate(QueueConfiguration queue) {}
+    default void onRemoteAutoCreate(QueueConfiguration queue) throws Exception {}
 
     /** Called first for a request to create a queue, which an exception ends. */
     default void beforeCreateQueue(QueueConfiguration queue, ResolvedName address) throws Exception {}

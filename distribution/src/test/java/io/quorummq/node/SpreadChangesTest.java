@@ -6,6 +6,7 @@ import javax.transaction.xa.XAException;
 import static io.quorummq.cli.ShardedCluster.OPERATOR;
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.ShardedCluster;
@@ -13,6 +14,9 @@ import io.quorummq.cli.SpreadTenant;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.openwire.ClassicClient;
+import io.quorummq.queues.StompTestClient;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.io.IOException;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests splits, moved logins, clears and new tenants while messages and the state of clients are on other shards. */
@@ -50,7 +55,7 @@ final class SpreadChangesTest {
     static void start(@TempDir Path directory) throws IOException {
         cluster = new ShardedCluster(directory, 1, 1);
         var brokerXml = new BrokerXmlEditor(cluster.home("n1").directory());
-        brokerXml.replace("protocols=CORE,AMQP", "$0,MQTT");
+        brokerXml.replace("protocols=CORE,AMQP", "$0,MQTT,STOMP,OPENWIRE");
         brokerXml.replace(
                 "</address-settings>",
                 "<address-setting match='*.full'><max-size-bytes>1</max-size-bytes>"
@@ -91,6 +96,8 @@ final class SpreadChangesTest {
                 .hasSize(2)
                 .allMatch(line -> line.endsWith(OPERATOR.secretId()));
         assertThat(run("shard discard m-discard.full --from=0 --count=1")).contains("Discarded 1 message");
+        assertThat(run("shard discard m-mistyped --from=0 --count=1"))
+                .contains("Discarded 0 messages", "no messages are waiting for m-mistyped on shard 0");
         assertThat(failure("shard discard m-discard.full --from=99 --count=1")).contains("there is no shard 99");
 
         assertThat(List.of(take("m-discard.full"), take("m-discard.full"))).containsExactly("stored", "wanted");
@@ -115,7 +122,9 @@ final class SpreadChangesTest {
         run("credential add AKIDdevice --secret-key=key --near=sensors");
         connectMqtt(false);
 
-        assertThat(failure("shard split --tenant=default --prefix=sensors")).contains("MQTT sessions", "AKIDdevice");
+        assertThat(failure("shard split --tenant=default --prefix=sensors"))
+                .contains("MQTT sessions", "AKIDdevice", "--yes")
+                .doesNotContain("--near");
         assertThat(failure("credential set AKIDdevice --near=m")).contains("MQTT sessions", "--yes");
         run("credential set AKIDdevice --near=sensors.a");
 
@@ -207,6 +216,55 @@ final class SpreadChangesTest {
         }
 
         assertThat(failure("queue create m-client.all")).contains("events::m-client.all");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', m-plain", "/queue/, m-prefixed"})
+    void stompSendCreatesTheQualifiedQueueOfAnotherShard(String prefix, String address) throws Exception {
+        var qualified = address + "::" + address + "-queue";
+        try (var stomp = new StompTestClient(cluster.port("n1", Port.CORE))) {
+            stomp.connect(OPERATOR, "1.1", "host:localhost");
+            stomp.send("destination:" + prefix + qualified, "kept");
+        }
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(run("queue list")).contains(address + "-queue"));
+        assertThat(run("queue list")).doesNotContainPattern("(?m)^" + address + " ");
+    }
+
+    @Test
+    void openWireSendDoesNotCreateANamesakeOfAVirtualTopicsQueue() throws Exception {
+        run("shard split --tenant=default --prefix=VirtualTopic.far");
+        try (var connection = openWire("")) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var queue = session.createQueue("Consumer.A.VirtualTopic.far");
+            session.createConsumer(queue);
+
+            assertThatThrownBy(() -> session.createProducer(queue).send(session.createTextMessage("lost")))
+                    .hasMessageContaining("send to the topic VirtualTopic.far");
+        }
+    }
+
+    @Test
+    void openWireConsumerWithoutPrefetchGetsItsOwnSendWithoutWaiting() throws Exception {
+        try (var connection = openWire("?jms.prefetchPolicy.all=0")) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var queue = session.createQueue("m-pulled");
+            var consumer = session.createConsumer(queue);
+            var producer = session.createProducer(queue);
+
+            for (var round = 0; round < 100; round++) {
+                producer.send(session.createTextMessage("pulled"));
+                assertThat(consumer.receiveNoWait()).as("round %d", round).isNotNull();
+            }
+        }
+    }
+
+    private static Connection openWire(String options) throws JMSException {
+        var connection = ClassicClient.at("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE) + options)
+                .createConnection(OPERATOR.secretId(), OPERATOR.secretKey());
+        connection.start();
+        return connection;
     }
 
     @Test

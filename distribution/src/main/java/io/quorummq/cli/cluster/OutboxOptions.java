@@ -18,6 +18,10 @@ final class OutboxOptions {
     @Option(names = "--from", required = true, paramLabel = "SHARD", description = "The shard on which they wait")
     private int shard;
 
+    String describe() {
+        return address + " on shard " + shard;
+    }
+
     Call<OutboxContents> list() {
         return Call.of(AdminCommands.SHARD_OUTBOX, new OutboxRequest(shard, address));
     }

@@ -159,6 +159,12 @@ public final class ShardCommand implements Runnable {
                     .getOut()
                     .println("Discarded " + result.discarded() + (result.discarded() == 1 ? " message" : " messages"));
             if (result.isComplete()) {
+                if (result.discarded() == 0) {
+                    spec.commandLine()
+                            .getErr()
+                            .println("quorummq: no messages are waiting for " + outbox.describe()
+                                    + ": see 'quorummq shard outboxes' for the addresses and shards");
+                }
                 return 0;
             }
             spec.commandLine()

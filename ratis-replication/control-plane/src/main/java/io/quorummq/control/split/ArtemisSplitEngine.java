@@ -91,11 +91,13 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
         }
         var shown = logins.stream().limit(LOGINS_SHOWN_MAX).collect(Collectors.joining(", "))
                 + (logins.size() > LOGINS_SHOWN_MAX ? " and " + (logins.size() - LOGINS_SHOWN_MAX) + " more" : "");
-        var advice = split.isAutomatic()
+        var sessionOwners = consumers.sessionOwners();
+        var move = sessionOwners.containsAll(logins)
                 ? ""
-                : "; move the logins along with 'quorummq credential set ID --near NAME', or split anyway with --yes";
+                : "move the logins along with 'quorummq credential set ID --near NAME', or ";
+        var advice = split.isAutomatic() ? "" : "; " + move + "split anyway with --yes";
         var sessions = logins.stream()
-                .filter(consumers.sessionOwners()::contains)
+                .filter(sessionOwners::contains)
                 .findFirst()
                 .map(login ->
                         ". Persistent MQTT sessions, such as those of " + login + ", do not move with their login")

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.quorummq.testing.LongGroup;
 import static io.quorummq.cli.ShardedCluster.OPERATOR;
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,15 +32,12 @@ final class AutoSplitTest {
                             "$0<property key='split-queues' value='40'/><property key='split-check-seconds' value='1'/>");
             cluster.start("n1");
             assertThat(cluster.command("cluster", "plan")).contains("automatic splits: on");
-            send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
-            awaitPlan(cluster, "quorummq tenant set default spread=1");
-            assertThat(cluster.metrics("n1")).contains("quorummq_auto_split_obstacles 1.0");
-
             cluster.command("cluster", "maintenance", "1h");
-            cluster.command("tenant", "set", "default", "spread=1");
+            send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
             receive(cluster, CONSUMED);
             send(cluster, CONSUMED);
             awaitPlan(cluster, "nothing is split while the cluster is in maintenance");
+            assertThat(cluster.metrics("n1")).contains("quorummq_auto_split_obstacles 1.0");
             cluster.command("cluster", "maintenance", "off");
             await().atMost(PATIENCE)
                     .until(() -> cluster.commandOn("n1", "shard", "list", "--json")
@@ -59,6 +59,26 @@ final class AutoSplitTest {
             cluster.command("cluster", "auto-split", "off");
             assertThat(cluster.command("cluster", "plan")).endsWith("automatic splits: off\n");
             assertThat(cluster.status().shards()).hasSize(2);
+        }
+    }
+
+    @LongGroup.Shards
+    @ParameterizedTest
+    @CsvSource({"true, spread=0 was set", "false, allow splits inside it"})
+    void tenantIsNotSpreadAgainstTheOperatorsChoice(boolean spreads, String reason, @TempDir Path directory) throws Exception {
+        try (var cluster = new ShardedCluster(directory, 1, 1)) {
+            new BrokerXmlEditor(cluster.home("n1").directory())
+                    .replace(
+                            "ReplicationPlugin\">",
+                            "$0<property key='split-queues' value='40'/><property key='split-check-seconds' value='1'/>"
+                                    + "<property key='split-spreads-tenants' value='" + spreads + "'/>");
+            cluster.start("n1");
+            cluster.command("tenant", "set", "default", "spread=0");
+            send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
+
+            assertThat(awaitPlan(cluster, reason)).contains("quorummq tenant set default spread=1");
+            cluster.command("tenant", "set", "default", "spread=1");
+            await().atMost(PATIENCE).until(() -> cluster.status().shards().size() == 2);
         }
     }
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication;
 
+import io.quorummq.core.FeatureLevel;
+import java.util.Optional;
 import io.quorummq.core.PluginProperties;
 import java.time.Duration;
 
@@ -12,9 +14,11 @@ import java.time.Duration;
  * @param busyPercent the processor usage from which a node is busy
  * @param idlePercent the processor usage up to which a node is idle
  * @param pause the time between the end of a split and the next automatic one
+ * @param spreads whether a split may spread a tenant, or empty for the cluster's default
+ * @param bytes the size of the stored messages at which a shard is split; zero turns splits by size off
  */
 public record AutoSplitSettings(
-        int queues, Duration busyTime, int busyPercent, int idlePercent, Duration pause, Duration checkPeriod) {
+        int queues, Duration busyTime, int busyPercent, int idlePercent, Duration pause, Duration checkPeriod, Optional<Boolean> spreads, long bytes) {
     static AutoSplitSettings of(PluginProperties read) {
         return new AutoSplitSettings(
                 read.integer("split-queues", 10_000, 0, 1_000_000),
@@ -22,6 +26,13 @@ public record AutoSplitSettings(
                 read.integer("split-busy-percent", 80, 1, 100),
                 read.integer("split-idle-percent", 50, 1, 100),
                 read.seconds("split-pause-seconds", Duration.ofMinutes(5), 1, 86_400),
-                read.seconds("split-check-seconds", Duration.ofSeconds(30), 1, 3600));
+                read.seconds("split-check-seconds", Duration.ofSeconds(30), 1, 3600),
+                read.optionalBoolean("split-spreads-tenants"),
+                read.number("split-bytes", 100L << 30, 0, Long.MAX_VALUE));
+    }
+
+    /** Returns whether a cluster spreads its tenants and splits shards by size. An upgraded one must be told to. */
+    public boolean growsByItself(FeatureLevel level) {
+        return level.allows(FeatureLevel.AUTOMATIC_SPREAD) && spreads.orElseGet(() -> level.beganAt(FeatureLevel.AUTOMATIC_SPREAD));
     }
 }

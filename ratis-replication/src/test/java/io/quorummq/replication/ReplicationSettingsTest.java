@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,7 +39,7 @@ final class ReplicationSettingsTest {
         assertThat(settings.copyDiskPercentMax()).isEqualTo(80);
         assertThat(settings.autoSplit())
                 .isEqualTo(new AutoSplitSettings(
-                        10_000, Duration.ofMinutes(10), 80, 50, Duration.ofMinutes(5), Duration.ofSeconds(30)));
+                        10_000, Duration.ofMinutes(10), 80, 50, Duration.ofMinutes(5), Duration.ofSeconds(30), Optional.empty(), 100L << 30));
     }
 
     @Test

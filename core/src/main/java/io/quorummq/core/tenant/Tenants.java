@@ -52,6 +52,11 @@ public interface Tenants {
      */
     CompletionStage<Void> spread(TenantName name, boolean isAllowed);
 
+    /** Works like {@code spread(name, false)}, and also keeps automatic splits from spreading the tenant. */
+    default CompletionStage<Void> forbidSpreading(TenantName name) {
+        return spread(name, false);
+    }
+
     /** Deletes a tenant. Fails while it has credentials, queues, topics or dead letters. */
     CompletionStage<Void> delete(TenantName name);
 

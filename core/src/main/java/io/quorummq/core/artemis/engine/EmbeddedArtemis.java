@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
 import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
 import io.quorummq.core.ConfigurationException;
@@ -171,6 +172,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server, security.owners(), context.totals(), limits.queues(), queues.deferred(), unreadable);
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
         var delivery = new DeliverySettings(server, context.level(), unreadable);
+        var spreadObstacles = new SpreadObstacles(
+                server,
+                tenants,
+                unreadable,
+                accounts,
+                () -> context.part(OutboxEngine.class).messageBytesMax(),
+                context.clock(),
+                context.level());
         var lists = new CatalogLists(server, accounts, authorization::isEnforced);
         security.owners().afterChange(lists::invalidate);
         return List.of(
@@ -186,8 +195,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         context.clock(),
                         context.level(),
                         () -> remote().isEnabled()),
-                new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock(), server.answers()),
-                new LoadSampler(server, security.owners(), queues.deferred(), System::nanoTime),
+                spreadObstacles,
+                new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock(), server.answers(), spreadObstacles),
+                new LoadSampler(server, security.owners(), accounts, queues.deferred(), System::nanoTime),
                 creationTimes,
                 lists,
                 new QueueAliases(server, queues, unreadable),

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.split.LoadSampler;
+import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
@@ -90,6 +92,8 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 management, // Notes when a management request began.
                 topicRules, // Checks the limits of the queues that subscribe to a topic.
                 context.part(MqttEngine.class).sendStep(), // Protects the queue of MQTT sessions.
+                context.part(LoadSampler.class), // Samples which login sends to which name.
+                context.part(SpreadObstacles.class), // Notes a send that works only on one shard.
                 outboxes); // Notes the sender of a message for another shard.
 
         // 2. Artemis checks the permission. The messages of HTTP callers and of the broker itself join after that.

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
+import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
@@ -39,6 +40,7 @@ public final class SplitCheck implements SendStep.Provider {
     private final ActiveMQServer server;
     private final TenantResolver tenants;
     private final PreparedBranchTenants branches;
+    private final SpreadObstacles spreadObstacles;
 
     public SplitCheck(
             ActiveMQServer server,
@@ -46,7 +48,9 @@ public final class SplitCheck implements SendStep.Provider {
             XaOwnerRegistry owners,
             Credentials credentials,
             InstantSource clock,
-            DeferredResponses responses) {
+            DeferredResponses responses,
+            SpreadObstacles spreadObstacles) {
+        this.spreadObstacles = spreadObstacles;
         this.server = server;
         this.tenants = tenants;
         this.branches = new PreparedBranchTenants(server, tenants, owners, credentials, clock, responses);
@@ -202,7 +206,17 @@ public final class SplitCheck implements SendStep.Provider {
 
     /** Works like {@link #obstacle(TenantName)} for a range of the tenant's names. */
     public Optional<String> obstacle(TenantName tenant, NameRange range) {
+        return obstacle(tenant, range, false);
+    }
+
+    /**
+     * Works like {@link #obstacle(TenantName, NameRange)}.
+     *
+     * @param isAutomatic whether the split may spread the tenant, unless that would harm its applications
+     */
+    public Optional<String> obstacle(TenantName tenant, NameRange range, boolean isAutomatic) {
         return tenantObstacle(tenant)
+                .or(() -> tenants.isSpread(tenant) ? Optional.empty() : spreadObstacle(tenant, isAutomatic))
                 .or(() -> rangeObstacle(tenant, range))
                 .or(() ->
                         branches.involving(tenant).map(xid -> describeBranch(xid, "names on both sides of the split")));
@@ -213,11 +227,14 @@ public final class SplitCheck implements SendStep.Provider {
         return tenantObstacle(tenant).isEmpty() && !tenants.isSpread(tenant);
     }
 
+    private Optional<String> spreadObstacle(TenantName tenant, boolean isAutomatic) {
+        var command = "'quorummq tenant set " + tenant + " spread=1'";
+        return isAutomatic
+                ? spreadObstacles.of(tenant).map(reason -> "the tenant is not spread, because " + reason + "; spread it anyway with " + command)
+                : Optional.of("tenant " + tenant + " does not allow splits of its names; run " + command + " first");
+    }
+
     private Optional<String> rangeObstacle(TenantName tenant, NameRange range) {
-        if (!tenants.isSpread(tenant)) {
-            return Optional.of("tenant " + tenant + " does not allow splits of its names; run 'quorummq tenant set "
-                    + tenant + " spread=1' first");
-        }
         var own = tenants.ownRanges(tenant);
         if (own.stream().noneMatch(part -> part.encloses(range))) {
             return Optional.of("the " + range + " of tenant " + tenant + " are on several shards; allowed: a range"

@@ -46,7 +46,8 @@ public record ArtemisTenants(
         FeatureLevel level,
         FutureExecutor control,
         InstantSource clock,
-        ConsumerLogins consumerLogins)
+        ConsumerLogins consumerLogins,
+        SpreadObstacles spreadObstacles)
         implements Tenants {
     private static final int TENANTS_MAX = 1000;
 
@@ -213,6 +214,14 @@ public record ArtemisTenants(
             }
             return null;
         });
+    }
+
+    @Override
+    public CompletionStage<Void> forbidSpreading(TenantName name) {
+        return spread(name, false).thenCompose(stored -> control.call(() -> {
+            spreadObstacles.forbid(atHome(name));
+            return null;
+        }));
     }
 
     /** Returns the record of a tenant whose home is this shard. */

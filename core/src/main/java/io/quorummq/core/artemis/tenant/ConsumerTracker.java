@@ -243,9 +243,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
                 .filter(pair -> !reachesOtherShards.getAsBoolean())
                 .map(pair -> isOverflow(pair) ? MatchedNames.ALL : MatchedNames.of(tenant, pair.address(), wildcards))
                 .toList();
-        var near = Optional.ofNullable(consumer.login().target())
-                .filter(target -> target.tenant().equals(tenant))
-                .map(target -> NameRange.keyOf(target.name()));
+        var near = nearOf(consumer.login(), tenant);
         if (matched.isEmpty() && near.isEmpty()) {
             return Optional.empty();
         }
@@ -255,6 +253,13 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
                 matched.stream().flatMap(names -> names.name().stream()).collect(Collectors.toSet()),
                 matched.stream().flatMap(names -> names.prefix().stream()).collect(Collectors.toSet()),
                 consumer.hasSessions() || ofTenant.size() < consumer.pairs().size()));
+    }
+
+    /** Returns the name of the tenant with which a login moves. */
+    public static Optional<String> nearOf(Credential login, TenantName tenant) {
+        return Optional.ofNullable(login.target())
+                .filter(target -> target.tenant().equals(tenant))
+                .map(target -> NameRange.keyOf(target.name()));
     }
 
     @Override

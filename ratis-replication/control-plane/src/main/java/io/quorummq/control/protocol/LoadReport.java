@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
+import java.util.Optional;
 import java.util.List;
 
 /**
@@ -18,8 +19,9 @@ public record LoadReport(
      *
      * @param queues the count that {@code queuesMax} limits
      * @param rate the messages that are enqueued or acknowledged per second
+     * @param bytes the size of the stored messages, which older nodes do not report
      */
-    public record ShardLoad(int shard, long queues, long queuesMax, long connections, long rate) {}
+    public record ShardLoad(int shard, long queues, long queuesMax, long connections, long rate, Optional<Long> bytes) {}
 
     public LoadReport {
         shards = List.copyOf(shards);

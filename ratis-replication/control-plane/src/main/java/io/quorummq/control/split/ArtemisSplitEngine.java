@@ -73,7 +73,7 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
     private static Optional<String> lastingObstacle(ShardSplit split, LeaderContext leader) {
         var check = leader.broker().splitCheck();
         var found = split.range().isPresent()
-                ? check.obstacle(split.tenant(), split.range().get())
+                ? check.obstacle(split.tenant(), split.range().get(), split.isAutomatic())
                 : check.obstacle(split.tenant());
         return found.or(() -> separatedConsumers(split, leader));
     }

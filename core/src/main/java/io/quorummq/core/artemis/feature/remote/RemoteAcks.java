@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import java.time.Duration;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.extension.WriteCompletion;
@@ -35,6 +36,9 @@ final class RemoteAcks extends TransactionOperationAbstract {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteAcks.class);
 
     private static final int PROPERTY = TransactionProperty.REMOTE_ACKS.index();
+
+    /** Keeps a client that repeats a rejected prepare, as during a split, from using up the delivery attempts of its messages. */
+    private static final Duration REJECTION_DELAY = Duration.ofMillis(250);
 
     private final RemoteContext context;
     private final Decisions decisions;
@@ -217,12 +221,13 @@ final class RemoteAcks extends TransactionOperationAbstract {
             afterVotes(earlier, false, () -> requirePrepared(ended), abort);
             return;
         }
+        Consumer<Throwable> afterPause = rejection -> context.after(REJECTION_DELAY, () -> abort.accept(rejection));
         var shards = collect();
         decisions.expectBranches(tx, () -> shards);
         afterVotes(
                 vote(false),
                 true,
-                () -> afterVotes(context.write(tx::prepare), false, () -> requirePrepared(ended), abort),
+                () -> afterVotes(context.write(tx::prepare), false, () -> requirePrepared(ended), afterPause),
                 abort);
     }
 

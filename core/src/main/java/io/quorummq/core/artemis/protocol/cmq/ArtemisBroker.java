@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.cmq;
 
+import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.ListCache;
@@ -146,7 +147,8 @@ public final class ArtemisBroker implements Broker {
                 context.level(),
                 control,
                 context.clock(),
-                context.part(ConsumerTracker.class));
+                context.part(ConsumerTracker.class),
+                context.part(SpreadObstacles.class));
         this.topics = new ArtemisTopics(
                 server,
                 context.part(TopicEngine.class),

@@ -139,7 +139,7 @@ record SessionSendRules(
                 return Optional.empty();
             }
         } catch (SendRejectedException rejection) {
-            throw failTransaction(tx, rejection);
+            throw reject(tx, message, rejection);
         } catch (CmqException halfMessageError) {
             throw failTransaction(tx, new SendRejectedException(halfMessageError.message()));
         }

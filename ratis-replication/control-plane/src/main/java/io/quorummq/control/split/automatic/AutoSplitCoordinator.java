@@ -48,7 +48,8 @@ public final class AutoSplitCoordinator implements NodeService {
     private final PlacementCoordinator placement;
     private final SplitCommandHandler splits;
     private final PeerClient peers;
-    private final SplitPolicy policy;
+    private final ReplicationSettings settings;
+    private final LongFunction<ResourceLimits> limits;
     private final LongSupplier nanoTicker;
     private final Map<SplitNeed.Cause, Integer> splitCounts = new ConcurrentHashMap<>();
     private volatile @Nullable Term term;
@@ -91,8 +92,14 @@ public final class AutoSplitCoordinator implements NodeService {
         this.splits = splits;
         this.peers = peers;
         this.nanoTicker = nanoTicker;
-        policy = new SplitPolicy(
-                settings.autoSplit(), !settings.leaderBalanceDelay().isZero(), limits);
+        this.settings = settings;
+        this.limits = limits;
+    }
+
+    private SplitPolicy policy() {
+        var thresholds = settings.autoSplit();
+        return new SplitPolicy(
+                thresholds, !settings.leaderBalanceDelay().isZero(), thresholds.growsByItself(splits.level()), limits);
     }
 
     @Override
@@ -102,9 +109,10 @@ public final class AutoSplitCoordinator implements NodeService {
 
     /** Starts a round if one is due. */
     private void check() {
-        var settings = policy.settings();
+        var policy = policy();
+        var thresholds = policy.settings();
         var serving = shards.metadata().serving();
-        var hasThreshold = settings.queues() > 0 || !settings.busyTime().isZero();
+        var hasThreshold = thresholds.queues() > 0 || !thresholds.busyTime().isZero() || (policy.grows() && thresholds.bytes() > 0);
         var now = nanoTicker.getAsLong();
         var current = term;
         if (serving.isEmpty()
@@ -112,9 +120,9 @@ public final class AutoSplitCoordinator implements NodeService {
                 || !layout.current().policy().autoSplit().isOn()) {
             term = null;
         } else if (current == null || !current.leader.equals(serving.get())) {
-            term = new Term(serving.get(), new LoadHistory(settings), now);
+            term = new Term(serving.get(), new LoadHistory(thresholds), now);
         } else if (current.round.isDone()
-                && now - current.checkedAt >= settings.checkPeriod().toNanos()) {
+                && now - current.checkedAt >= thresholds.checkPeriod().toNanos()) {
             current.checkedAt = now;
             current.round = round(current);
             BackgroundTasks.whenDone(current.round, (done, failure) -> {
@@ -155,7 +163,7 @@ public final class AutoSplitCoordinator implements NodeService {
     /** An operator's split is followed by a pause as well, so that its effect can be measured. */
     private CompletableFuture<Void> pauseAfter(Term current, ShardSplit split) {
         var isCancelled = split.step() == SplitStep.CANCELLED;
-        var pause = policy.settings().pause();
+        var pause = settings.autoSplit().pause();
         current.history.clear();
         current.decision = SplitDecision.NOTHING;
         current.lastFailure = isCancelled ? split.reason() : "";
@@ -191,16 +199,18 @@ public final class AutoSplitCoordinator implements NodeService {
     }
 
     private CompletableFuture<SplitDecision> decide(ClusterLoad cluster) {
+        var policy = policy();
         var needs = policy.needs(cluster);
         if (needs.isEmpty()) {
             return CompletableFuture.completedFuture(SplitDecision.NOTHING);
         }
-        return Futures.allOf(needs.stream().map(this::askForProposal).toList())
+        return Futures.allOf(needs.stream().map(need -> askForProposal(need, policy.grows())).toList())
                 .thenApply(proposals -> policy.decide(cluster, need -> proposals.get(needs.indexOf(need))));
     }
 
-    private CompletableFuture<SplitProposal> askForProposal(SplitNeed need) {
-        var request = new LoadReporter.ProposalRequest(need.cause() == SplitNeed.Cause.LOAD);
+    private CompletableFuture<SplitProposal> askForProposal(SplitNeed need, boolean maySpread) {
+        var request = new LoadReporter.ProposalRequest(
+ need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE, maySpread);
         return shards.execute(need.shard().shard(), Call.of(LoadReporter.PROPOSAL, request))
                 .exceptionally(failure -> SplitProposal.none("its leader did not respond: " + messageOf(failure)));
     }
@@ -215,7 +225,7 @@ public final class AutoSplitCoordinator implements NodeService {
 
     private CompletableFuture<Void> perform(Term current, SplitDecision.Step step) {
         LOG.info("Starting an automatic step: {}", step.description());
-        var pause = policy.settings().pause();
+        var pause = settings.autoSplit().pause();
         return start(current, step)
                 .thenRun(() -> {
                     current.history.clear();

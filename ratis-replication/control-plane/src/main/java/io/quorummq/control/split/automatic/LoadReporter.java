@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.split.automatic;
 
+import io.quorummq.control.split.automatic.SplitProposer.Measure;
+import org.jspecify.annotations.Nullable;
 import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.LoadReport;
@@ -36,8 +38,15 @@ public final class LoadReporter implements NodeService {
     private final BooleanSupplier isBackingUp;
     private final ProcessorUsage processors;
 
-    /** Says whether to divide the message rate instead of the queues. */
-    record ProposalRequest(boolean isByRate) {}
+    /** Says what to divide instead of the queues, and whether a tenant may be spread. An older leader sends only the first. */
+    record ProposalRequest(boolean isByRate, @Nullable Boolean isBySize, @Nullable Boolean maySpread) {
+        Measure measure() {
+            if (isByRate) {
+                return Measure.RATE;
+            }
+            return Boolean.TRUE.equals(isBySize) ? Measure.SIZE : Measure.QUEUES;
+        }
+    }
 
     public LoadReporter(Shards shards, long heapBytes, BooleanSupplier isBackingUp, LongSupplier nanoTicker) {
         this.shards = shards;
@@ -52,7 +61,7 @@ public final class LoadReporter implements NodeService {
                 CommandHandler.immediate(REPORT, (request, context) -> report()),
                 CommandHandler.immediate(
                         PROPOSAL,
-                        (request, context) -> propose(context.shard(), context.broker(), request.isByRate())));
+                        (request, context) -> propose(context.shard(), context.broker(), request)));
     }
 
     private LoadReport report() {
@@ -71,14 +80,15 @@ public final class LoadReporter implements NodeService {
                 queues.used(),
                 queues.max(),
                 usageOf(ResourceLimit.CONNECTIONS, limits).used(),
-                Math.round(broker.loadSampler().sampleRate()));
+                Math.round(broker.loadSampler().sampleRate()),
+                Optional.of(broker.loadSampler().bytes()));
     }
 
     private static LimitUsage usageOf(ResourceLimit limit, List<LimitUsage> usages) {
         return usages.stream().filter(usage -> usage.limit() == limit).findAny().orElseThrow();
     }
 
-    private static SplitProposal propose(Shard shard, ActiveBroker broker, boolean isByRate) {
+    private static SplitProposal propose(Shard shard, ActiveBroker broker, ProposalRequest request) {
         var tenants = broker.broker().tenants().orElseThrow();
         var logins = tenants.consumerLogins();
         var names = broker.loadSampler().names().stream().collect(Collectors.groupingBy(NameLoad::tenant));
@@ -86,11 +96,15 @@ public final class LoadReporter implements NodeService {
                 .sorted(Comparator.comparing(part -> part.getKey().value()))
                 .map(part -> {
                     var tenant = tenants.get(part.getKey());
+                    var mayDivide = tenant.isSpread() || Boolean.TRUE.equals(request.maySpread());
                     return new SplitProposer.TenantPart(
-                            tenant, part.getValue(), tenant.isSpread() ? logins.groups(tenant.name()) : List.of());
+                            tenant.withSpread(mayDivide),
+                            part.getValue(),
+                            mayDivide ? logins.groups(tenant.name()) : List.of(),
+                            mayDivide ? broker.loadSampler().busyLogins(tenant.name()) : List.of());
                 })
                 .toList();
-        return new SplitProposer(shard.number(), parts, isByRate).propose(part -> rejection(broker, logins, part));
+        return new SplitProposer(shard.number(), parts, request.measure()).propose(part -> rejection(broker, logins, part));
     }
 
     private static Optional<String> rejection(ActiveBroker broker, ConsumerLogins logins, SplitProposal part) {
@@ -98,7 +112,7 @@ public final class LoadReporter implements NodeService {
         var tenant = part.tenant();
         var range = part.range();
         if (range != null) {
-            return check.obstacle(tenant, range).or(() -> check.crossingRoute(tenant, range));
+            return check.obstacle(tenant, range, true).or(() -> check.crossingRoute(tenant, range));
         }
         var operators = logins.separatedBy(tenant);
         return operators.isEmpty()

@@ -13,6 +13,7 @@ record SplitNeed(ShardLoad shard, String leader, Cause cause, String reason) {
     enum Cause {
         QUEUE_COUNT,
         QUEUE_LIMIT,
-        LOAD
+        LOAD,
+        SIZE
     }
 }

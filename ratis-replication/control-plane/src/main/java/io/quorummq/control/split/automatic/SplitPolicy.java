@@ -22,9 +22,10 @@ import java.util.function.LongFunction;
  * never merged, so a split must be both safe and useful.
  *
  * @param movesLeaders false if the operator places the leaders
+ * @param grows whether the cluster {@linkplain AutoSplitSettings#growsByItself grows by itself}
  * @param limits returns the limits of an engine with the given number of bytes
  */
-record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, LongFunction<ResourceLimits> limits) {
+record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, boolean grows, LongFunction<ResourceLimits> limits) {
     /** A shard is near its queue limit from this percentage on. */
     private static final int NEAR_LIMIT_PERCENT = 80;
 
@@ -49,6 +50,7 @@ record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, LongFunctio
         cluster.reports().forEach((node, report) -> {
             report.shards().forEach(shard -> queueNeed(shard, node, heap).ifPresent(needs::add));
             loadNeed(cluster, node).ifPresent(needs::add);
+            report.shards().forEach(shard -> sizeNeed(cluster, shard, node).ifPresent(needs::add));
         });
         needs.sort(Comparator.comparing(SplitNeed::cause)
                 .thenComparingLong(need -> -need.shard().queues())
@@ -70,6 +72,14 @@ record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, LongFunctio
         return heap.limitQueues() && 100 * shard.queues() >= NEAR_LIMIT_PERCENT * max
                 ? Optional.of(new SplitNeed(shard, leader, Cause.QUEUE_LIMIT, count + "; its heap allows " + max))
                 : Optional.empty();
+    }
+
+    /** A split puts no less on any disk while every node has every shard. */
+    private Optional<SplitNeed> sizeNeed(ClusterLoad cluster, ShardLoad shard, String leader) {
+        var hasSpareNodes = cluster.usableNodes().size() > cluster.placement().copies();
+        return shard.bytes()
+                .filter(bytes -> grows && hasSpareNodes && settings.bytes() > 0 && bytes >= settings.bytes())
+                .map(bytes -> new SplitNeed(shard, leader, Cause.SIZE, "it stores " + bytes + " bytes; split-bytes is " + settings.bytes()));
     }
 
     private static Optional<SplitNeed> loadNeed(ClusterLoad cluster, String node) {

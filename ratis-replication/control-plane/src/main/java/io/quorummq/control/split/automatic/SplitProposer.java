@@ -18,23 +18,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the tenant or range that divides a shard most evenly and keeps each consumer on the same shard as its queues.
- *
- * @param isByRate whether to divide the message rate instead of the queues
+ * Chooses the tenant or range that divides a shard most evenly. It separates no login from names that it cannot reach on
+ * another shard, nor from its busy names, whose messages would then cost both shards more than they cost one now.
  */
-record SplitProposer(int shard, List<TenantPart> tenants, boolean isByRate) {
-    private static final int QUEUES_PERCENT_MIN = 10;
-    private static final int RATE_PERCENT_MIN = 20;
-
+record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
     private static final int SHOWN_LOGINS_MAX = 5;
     private static final int SHOWN_CHARACTERS_MAX = 256;
+
+    /** What is divided, and the percentage of it that each side must get. */
+    enum Measure {
+        QUEUES("queues", 10),
+        RATE("messages", 20),
+        SIZE("bytes", 20);
+
+        private final String noun;
+        private final int percentMin;
+
+        Measure(String noun, int percentMin) {
+            this.noun = noun;
+            this.percentMin = percentMin;
+        }
+    }
 
     /**
      * What the shard has of one tenant.
      *
+     * @param tenant spread if a range of its names may move
      * @param names not empty
+     * @param groups the logins that would lose a name on another shard
+     * @param busy the logins whose messages would pass through two shards
      */
-    record TenantPart(Tenant tenant, List<NameLoad> names, List<Group> groups) {}
+    record TenantPart(Tenant tenant, List<NameLoad> names, List<Group> groups, List<Group> busy) {}
+
+    private record Candidate(SplitProposal proposal, double weight) {}
 
     /**
      * Returns the best proposal that passes the check.
@@ -50,7 +66,8 @@ record SplitProposer(int shard, List<TenantPart> tenants, boolean isByRate) {
                 .flatMap(part -> candidates(part, total / 2))
                 .filter(candidate -> smallerPercent(candidate, total) >= percentMin())
                 .sorted(Comparator.comparingDouble(
-                        candidate -> -smallerPercent(candidate, total) - preferencePercent(candidate)))
+                        candidate -> -smallerPercent(candidate, total) - preferencePercent(candidate.proposal())))
+                .map(Candidate::proposal)
                 .toList();
         var rejections = new ArrayList<String>();
         for (var candidate : candidates) {
@@ -63,36 +80,36 @@ record SplitProposer(int shard, List<TenantPart> tenants, boolean isByRate) {
         return SplitProposal.none(rejections.isEmpty() ? explainIndivisible(total) : rejections.get(0));
     }
 
-    private Stream<SplitProposal> candidates(TenantPart part, double target) {
+    private Stream<Candidate> candidates(TenantPart part, double target) {
         var tenant = part.tenant();
-        var candidates = new ArrayList<SplitProposal>();
+        var candidates = new ArrayList<Candidate>();
         if (tenant.ranges().isEmpty()) {
-            candidates.add(proposal(part, null));
+            candidates.add(candidate(part, null));
         }
         if (tenant.isSpread()) {
             var weights = part.names().stream().collect(Collectors.toMap(NameLoad::name, this::weight, Double::sum));
-            new RangeFinder(weights, part.groups())
+            new RangeFinder(weights, Stream.concat(part.groups().stream(), part.busy().stream()).toList())
                     .nearest(target, tenant.ranges().of(shard, tenant.shard()))
-                    .ifPresent(range -> candidates.add(proposal(part, range)));
+                    .ifPresent(range -> candidates.add(candidate(part, range)));
         }
         return candidates.stream();
     }
 
-    private static SplitProposal proposal(TenantPart part, @Nullable NameRange range) {
+    private Candidate candidate(TenantPart part, @Nullable NameRange range) {
         var moving = part.names().stream()
                 .filter(name -> range == null || range.contains(name.name()))
                 .toList();
-        return new SplitProposal(
+        var proposal = new SplitProposal(
                 part.tenant().name(),
                 range,
                 moving.stream().mapToLong(NameLoad::queues).sum(),
                 Math.round(moving.stream().mapToDouble(NameLoad::rate).sum()),
                 null);
+        return new Candidate(proposal, moving.stream().mapToDouble(this::weight).sum());
     }
 
-    private double smallerPercent(SplitProposal candidate, double total) {
-        var moving = (double) (isByRate ? candidate.rate() : candidate.queues());
-        return 100 * Math.min(moving, total - moving) / total;
+    private static double smallerPercent(Candidate candidate, double total) {
+        return 100 * Math.min(candidate.weight(), total - candidate.weight()) / total;
     }
 
     /** A tenant that stays in one piece needs no forwarding, and moving the default tenant also moves the operators. */
@@ -104,25 +121,30 @@ record SplitProposer(int shard, List<TenantPart> tenants, boolean isByRate) {
     }
 
     private String explainIndivisible(double total) {
-        var measure = isByRate ? "messages" : "queues";
+        var noun = measure.noun;
         var largest = Collections.max(tenants, Comparator.comparingDouble(this::weight));
         var tenant = largest.tenant();
         var heaviest = Collections.max(largest.names(), Comparator.comparingDouble(this::weight));
         if (100 * weight(heaviest) > (100 - percentMin()) * total) {
-            return "most of its " + measure + " belong to "
+            return "most of its " + noun + " belong to "
                     + LineSanitizer.of(tenant.name().addressOf(heaviest.name()), SHOWN_CHARACTERS_MAX)
                     + ", and one queue or topic cannot be divided; use several";
         }
         if (100 * weight(largest) < percentMin() * total) {
-            return "a split moves one tenant, and none has " + percentMin() + "% of its " + measure
+            return "a split moves one tenant, and none has " + percentMin() + "% of its " + noun
                     + "; add a shard for new tenants with 'quorummq shard add'";
         }
         if (!tenant.isSpread()) {
-            return "most of its " + measure + " belong to tenant " + tenant.name()
+            return "most of its " + noun + " belong to tenant " + tenant.name()
                     + "; allow splits inside it with 'quorummq tenant set " + tenant.name() + " spread=1'";
         }
+        if (!largest.busy().isEmpty()) {
+            return "a split would add load, because one leader serves all connections of a login, and these use names on both sides: "
+                    + listed(largest.busy().stream().map(Group::login))
+                    + "; give each application its own login with 'quorummq credential add ID --near QUEUE'";
+        }
         return largest.groups().isEmpty()
-                ? "no range of tenant " + tenant.name() + " has " + percentMin() + "% of its " + measure
+                ? "no range of tenant " + tenant.name() + " has " + percentMin() + "% of its " + noun
                 : "every useful range of tenant " + tenant.name() + " would cut off consumers of the logins "
                         + listed(largest.groups().stream().map(Group::login))
                         + "; give each group of consumers its own credential with --near";
@@ -133,7 +155,7 @@ record SplitProposer(int shard, List<TenantPart> tenants, boolean isByRate) {
     }
 
     private int percentMin() {
-        return isByRate ? RATE_PERCENT_MIN : QUEUES_PERCENT_MIN;
+        return measure.percentMin;
     }
 
     private double weight(TenantPart part) {
@@ -141,6 +163,10 @@ record SplitProposer(int shard, List<TenantPart> tenants, boolean isByRate) {
     }
 
     private double weight(NameLoad name) {
-        return isByRate ? name.rate() : (double) name.queues();
+        return switch (measure) {
+            case QUEUES -> (double) name.queues();
+            case RATE -> name.rate();
+            case SIZE -> (double) name.bytes();
+        };
     }
 }

@@ -50,6 +50,8 @@ final class SimulatedShards {
     boolean isBackingUp;
     boolean movesLeaders = true;
     long connections;
+    long bytesPerName;
+    boolean grows = true;
 
     private final long heapMegabytes;
     private final LoadHistory history = new LoadHistory(SETTINGS);
@@ -83,7 +85,7 @@ final class SimulatedShards {
     SimulatedShards with(String name, int shard, int names, long queues, double rate) {
         var tenant = new Tenant(new TenantName(name), Map.of(), 1, shard).withSpread(true);
         var loads = IntStream.range(0, names)
-                .mapToObj(n -> new NameLoad(tenant.name(), "q" + (100 + n), queues / names, rate / names))
+                .mapToObj(n -> new NameLoad(tenant.name(), "q" + (100 + n), queues / names, rate / names, bytesPerName))
                 .toList();
         tenants.put(tenant.name(), new Part(tenant, loads, List.of()));
         return this;
@@ -94,7 +96,7 @@ final class SimulatedShards {
         history.observe(placement(), reports(), time.toNanos());
         time = time.plus(passed);
         var load = history.observe(placement(), reports(), time.toNanos());
-        return new SplitPolicy(SETTINGS, movesLeaders, this::limits).decide(load, this::propose);
+        return new SplitPolicy(SETTINGS, movesLeaders, grows, this::limits).decide(load, this::propose);
     }
 
     private SplitProposal propose(SplitNeed need) {
@@ -105,10 +107,12 @@ final class SimulatedShards {
                         part.namesOn(shard),
                         part.groups().stream()
                                 .filter(login -> part.shardOf(login) == shard)
-                                .toList()))
+                                .toList(),
+                        List.of()))
                 .filter(part -> !part.names().isEmpty())
                 .toList();
-        return new SplitProposer(shard, parts, need.cause() == SplitNeed.Cause.LOAD).propose(part -> Optional.empty());
+        var measure = new LoadReporter.ProposalRequest(need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE, true).measure();
+        return new SplitProposer(shard, parts, measure).propose(part -> Optional.empty());
     }
 
     /** Performs a step. The node that has led the source also leads the new shard, which is the worst case. */
@@ -188,7 +192,7 @@ final class SimulatedShards {
             for (var shard = 0; shard < leaders.size(); shard++) {
                 if (leaders.get(shard).equals(node)) {
                     led.add(new LoadReport.ShardLoad(
-                            shard, queuesOn(shard), queuesMaxOn(node), connections, rates[shard]));
+                            shard, queuesOn(shard), queuesMaxOn(node), connections, rates[shard], Optional.of(namesOn(shard).mapToLong(NameLoad::bytes).sum())));
                     work += rates[shard];
                 } else if (holders.get(shard).contains(node)) {
                     work += rates[shard] / 5;

@@ -23,6 +23,20 @@ final class SplitPolicyTest {
     }
 
     @Test
+    void aLargeShardIsSplitIfSomeNodesNeedNotStoreIt() {
+        assertThat(outcome(storing(5, 11))).contains("split tenant acme (names from q105 onward)", "split-bytes is");
+        assertThat(outcome(storing(5, 9))).isEmpty();
+        assertThat(outcome(storing(3, 11))).isEmpty();
+        assertThat(outcome(storing(5, 11), cluster -> cluster.grows = false)).isEmpty();
+    }
+
+    private static SimulatedShards storing(int nodes, long gigabytesPerQueue) {
+        var cluster = new SimulatedShards(nodes, 8192);
+        cluster.bytesPerName = gigabytesPerQueue << 30;
+        return cluster.with("acme", 0, 10, 10, 0);
+    }
+
+    @Test
     void nothingIsSplitWhileTheClusterIsDisturbed() {
         assertThat(outcome(large(), cluster -> cluster.isInMaintenance = true)).contains("in maintenance");
         assertThat(outcome(large(), cluster -> cluster.isBackingUp = true)).contains("n1 is writing a backup");

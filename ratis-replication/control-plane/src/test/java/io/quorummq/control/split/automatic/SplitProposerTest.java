@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.split.automatic;
 
+import java.util.stream.Collectors;
+import io.quorummq.control.split.automatic.SplitProposer.Measure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.control.protocol.JsonCodec;
@@ -41,7 +43,7 @@ final class SplitProposerTest {
 
     @Test
     void aRejectedCandidateIsSkipped() {
-        var proposer = new SplitProposer(0, List.of(part(tenant("big"), 50), part(ACME, 40)), false);
+        var proposer = new SplitProposer(0, List.of(part(tenant("big"), 50), part(ACME, 40)), Measure.QUEUES);
 
         var other = proposer.propose(part -> Optional.of("divert d").filter(text -> part.queues() == 50));
         var none = proposer.propose(part -> Optional.of("divert d"));
@@ -98,11 +100,37 @@ final class SplitProposerTest {
     @Test
     void oneHotQueueIsNotSplit() {
         var names = Stream.concat(
-                        part(SPREAD, 50).names().stream(), Stream.of(new NameLoad(ACME.name(), "hot", 1, 900)))
+                        part(SPREAD, 50).names().stream(), Stream.of(new NameLoad(ACME.name(), "hot", 1, 900, 0)))
                 .toList();
-        var proposer = new SplitProposer(0, List.of(new TenantPart(SPREAD, names, List.of())), true);
+        var proposer = new SplitProposer(0, List.of(new TenantPart(SPREAD, names, List.of(), List.of())), Measure.RATE);
 
         assertThat(proposer.propose(part -> Optional.empty()).obstacle()).contains("acme.hot", "cannot be divided");
+    }
+
+    @Test
+    void busyNamesMoveOnlyTogetherWithTheirLogin() {
+        var names = part(SPREAD, 8).names();
+        var all = names.stream().map(NameLoad::name).collect(Collectors.toSet());
+        var shared = List.of(new Group("shared", Optional.empty(), all));
+        var separate = List.of(
+                new Group("first", Optional.empty(), Set.of("q00", "q01", "q02", "q03", "q04")),
+                new Group("second", Optional.of("q05"), Set.of("q05", "q06", "q07")));
+
+        for (var measure : Measure.values()) {
+            assertThat(propose(measure, new TenantPart(SPREAD, names, List.of(), shared)).obstacle())
+                    .contains("would add load", ": shared;", "quorummq credential add ID --near QUEUE");
+        }
+        assertThat(propose(Measure.RATE, new TenantPart(SPREAD, names, List.of(), separate)).description())
+                .isEqualTo("tenant acme (names from q05 onward)");
+    }
+
+    @Test
+    void storedBytesAreDividedEvenly() {
+        assertThat(propose(Measure.SIZE, part(SPREAD, 100)).description()).isEqualTo("tenant acme (names from q68 to q98)");
+    }
+
+    private static SplitProposal propose(Measure measure, TenantPart part) {
+        return new SplitProposer(0, List.of(part), measure).propose(any -> Optional.empty());
     }
 
     @Test
@@ -119,12 +147,12 @@ final class SplitProposerTest {
     /** Returns a tenant with the queues q00, q01 and so on. */
     private static TenantPart part(Tenant tenant, int queues, Group... groups) {
         var names = IntStream.range(0, queues)
-                .mapToObj(n -> new NameLoad(tenant.name(), (n < 10 ? "q0" : "q") + n, 1, 1))
+                .mapToObj(n -> new NameLoad(tenant.name(), (n < 10 ? "q0" : "q") + n, 1, 1, n))
                 .toList();
-        return new TenantPart(tenant, names, List.of(groups));
+        return new TenantPart(tenant, names, List.of(groups), List.of());
     }
 
     private static SplitProposal propose(TenantPart... parts) {
-        return new SplitProposer(0, List.of(parts), false).propose(part -> Optional.empty());
+        return new SplitProposer(0, List.of(parts), Measure.QUEUES).propose(part -> Optional.empty());
     }
 }

@@ -27,13 +27,15 @@ import org.springframework.messaging.handler.annotation.SendTo;
  */
 @SpringBootApplication(proxyBeanMethods = false)
 public class SpringRing {
-    private static final long WORK_MILLIS = 40;
     private static final long QUOTE_PAUSE_MILLIS = 200;
 
     private static volatile boolean isFinishing;
 
     @Value("${name}")
     private String name;
+
+    @Value("${work-millis:40}")
+    private long workMillis;
 
     public static void main(String[] arguments) throws Exception {
         var application = SpringApplication.run(SpringRing.class, arguments);
@@ -101,7 +103,7 @@ public class SpringRing {
     @JmsListener(destination = "billing.${name}")
     @SendTo("orders.${name}")
     public String bill(String number) throws InterruptedException {
-        Thread.sleep(WORK_MILLIS);
+        Thread.sleep(workMillis);
         return number;
     }
 

@@ -310,6 +310,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Keeps the cluster from splitting shards on its own. Must be called before the nodes are started. */
     public void disableAutomaticSplits() throws IOException {
         setReplicationProperty("split-queues", 0);
+        setReplicationProperty("split-bytes", 0);
         setReplicationProperty("split-busy-seconds", 0);
     }
 

@@ -21,6 +21,9 @@ enum Disruption {
     MOVED_LOGIN,
     CONFIG_APPLY,
 
-    /** The tenant is deleted with all its destinations, and created again. */
+    /**
+     * The tenant is deleted with all its destinations, and created again with zone b on shard 0. A split would restart
+     * that shard's engine, and so hide any state that the old tenant has left in its memory.
+     */
     RECREATED_TENANT
 }

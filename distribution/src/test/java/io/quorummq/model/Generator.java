@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -76,6 +77,7 @@ final class Generator {
         var round = emptyRound(mayBeLong);
         var mayWait = mayBeLong && random.nextInt(3) == 0;
         var scenarios = new ArrayList<>(openWireSends(round));
+        scenarios.addAll(acrossShards(round));
         rounds++;
         while (scenarios.size() < SCENARIOS_PER_ROUND) {
             var mayBeHuge =
@@ -113,6 +115,27 @@ final class Generator {
                 .toList();
     }
 
+    /** Returns the scenarios that need a certain client in a certain zone, which chance would rarely give them. */
+    private List<Scenario> acrossShards(Round round) {
+        var scenarios = new ArrayList<Scenario>();
+        for (var library : List.of(Protocol.CORE, Protocol.AMQP, Protocol.OPENWIRE)) {
+            scenarios.add(toZoneB(round, Feature.NO_LOCAL, any -> any.receiver() == library));
+        }
+        if (round.recreatesTenant()) {
+            // The first send is forwarded, and the second is not.
+            scenarios.add(toZoneB(round, Feature.DUPLICATE_ID, any -> any.sender().isJms()));
+        }
+        return scenarios;
+    }
+
+    private Scenario toZoneB(Round round, Feature feature, Predicate<Scenario> condition) {
+        return Stream.generate(() -> scenario(List.of(feature)))
+                .filter(any -> any.zones().equals("ab") && any.size() == Size.SMALL && any.removal() == Removal.NONE)
+                .filter(any -> condition.test(any) && new ScenarioRules(round, any).allow())
+                .findFirst()
+                .orElseThrow();
+    }
+
     private long novelty(Round round, Scenario scenario) {
         var pairs = round.pairsOf(scenario).stream().filter(pair -> !covered.contains(pair));
         var triples = round.triplesOf(scenario).filter(triple -> !coveredTriples.contains(triple));
@@ -122,18 +145,21 @@ final class Generator {
     private Round emptyRound(boolean mayHaveThreeNodes) {
         var isOwnTenant = random.nextInt(4) == 0;
         var disruptions = new ArrayList<Disruption>();
+        if (isOwnTenant && random.nextBoolean()) {
+            disruptions.add(Disruption.RECREATED_TENANT);
+        }
         while (disruptions.size() < Scenario.STEPS - 1) {
             // Few scenarios use the steps in the middle, while all have messages at rest before the last one.
             var isQuiet = disruptions.size() >= Scenario.SEND_STEPS && random.nextBoolean();
             var next = isQuiet && disruptions.size() < Scenario.STEPS - 2 ? Disruption.NONE : any(Disruption.values());
             if (disruptions.isEmpty() && random.nextInt(3) == 0) {
                 // Only a change of routes between the two sends can reorder messages.
-                next = any(Disruption.SPLIT, Disruption.SPLIT, Disruption.MOVED_LOGIN, Disruption.RECREATED_TENANT);
+                next = any(Disruption.SPLIT, Disruption.SPLIT, Disruption.MOVED_LOGIN);
             }
             var isPossible = switch (next) {
                 case SPLIT -> !disruptions.contains(next);
                 case FAILOVER -> mayHaveThreeNodes && random.nextBoolean();
-                case RECREATED_TENANT -> isOwnTenant && disruptions.isEmpty();
+                case RECREATED_TENANT -> false;
                 default -> true;
             };
             if (isPossible) {

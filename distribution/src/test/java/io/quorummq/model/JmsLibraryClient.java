@@ -122,7 +122,10 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
         }
     }
 
-    /** Creates or resumes the durable subscription that the scenario has, and receives from it. */
+    /**
+     * Creates or resumes the durable subscription that the scenario has, and receives from it. A no-local subscriber
+     * that expects no messages publishes one instead, which it must never get.
+     */
     List<Received> subscribe(Scenario scenario, Destination topic, int count, Duration wait) throws JMSException {
         try (var connection = connect(topic.name().replace('.', '-'))) {
             var session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -135,6 +138,10 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
                     SUBSCRIPTION,
                     scenario.has(Feature.SELECTOR) ? "color = 'red'" : null,
                     scenario.has(Feature.NO_LOCAL));
+            if (count == 0 && scenario.has(Feature.NO_LOCAL)) {
+                send(session, topic, new Outgoing(scenario, 99, 100));
+                session.commit();
+            }
             return receive(session, subscriber, count, Outcome.ACKNOWLEDGE, wait);
         }
     }

@@ -79,8 +79,10 @@ final class ModelCluster implements AutoCloseable {
         }
         startAll();
         createTenant();
+        split('b');
     }
 
+    /** Creates the tenant with all zones on shard 0. */
     void createTenant() {
         if (!prefix().isEmpty()) {
             run("tenant", "create", tenant, "--shard=0");
@@ -100,7 +102,6 @@ final class ModelCluster implements AutoCloseable {
         }
         if (isSpread) {
             run("tenant", "set", tenant, "spread=1");
-            split('b');
         }
     }
 

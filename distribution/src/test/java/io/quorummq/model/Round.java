@@ -22,6 +22,10 @@ record Round(boolean isOwnTenant, List<Disruption> disruptions, List<Scenario> s
         return new Round(isOwnTenant, disruptions, others);
     }
 
+    boolean recreatesTenant() {
+        return disruptions.contains(Disruption.RECREATED_TENANT);
+    }
+
     /** Returns the rounds that have one disruption less. */
     List<Round> simplifications() {
         return IntStream.range(0, disruptions.size())

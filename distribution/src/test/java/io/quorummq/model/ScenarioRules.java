@@ -111,8 +111,9 @@ record ScenarioRules(Round round, Scenario scenario) {
         var stallsSplit = scenario.lastZones().equals("cb")
                 && scenario.endsWith(DIVERT, TOPIC)
                 && scenario.has(DISABLED_TARGET, DROPPING_TARGET);
+        var separated = round.recreatesTenant() ? Set.of("ac", "ca", "bc", "cb") : Set.of("ac", "ca");
         return !round.disruptions().contains(Disruption.SPLIT)
-                || !(stallsSplit || Set.of("ac", "ca").contains(scenario.lastZones()));
+                || !(stallsSplit || separated.contains(scenario.lastZones()));
     }
 
     private boolean canSend() {

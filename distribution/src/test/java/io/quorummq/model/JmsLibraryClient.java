@@ -123,9 +123,24 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
     }
 
     /**
-     * Creates or resumes the durable subscription that the scenario has, and receives from it. A no-local subscriber
-     * that expects no messages publishes one instead, which it must never get.
+     * Returns the first message that a no-local subscriber gets after it has published one itself, and another
+     * connection has then published the other. Both use one login, so the messages take the same way.
      */
+    List<Received> receiveAfterOwn(Destination topic, Outgoing own, Outgoing other) throws Exception {
+        try (var connection = connect(topic.name().replace('.', '-'))) {
+            var session = connection.createSession(true, Session.SESSION_TRANSACTED);
+            var subscriber =
+                    session.createDurableSubscriber(session.createTopic(topic.address()), SUBSCRIPTION, null, true);
+            send(session, topic, own);
+            session.commit();
+            send(topic, other);
+            return receive(session, subscriber, 1, Outcome.ACKNOWLEDGE, PATIENCE);
+        } finally {
+            unsubscribe(topic);
+        }
+    }
+
+    /** Creates or resumes the durable subscription that the scenario has, and receives from it. */
     List<Received> subscribe(Scenario scenario, Destination topic, int count, Duration wait) throws JMSException {
         try (var connection = connect(topic.name().replace('.', '-'))) {
             var session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -138,10 +153,6 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
                     SUBSCRIPTION,
                     scenario.has(Feature.SELECTOR) ? "color = 'red'" : null,
                     scenario.has(Feature.NO_LOCAL));
-            if (count == 0 && scenario.has(Feature.NO_LOCAL)) {
-                send(session, topic, new Outgoing(scenario, 99, 100));
-                session.commit();
-            }
             return receive(session, subscriber, count, Outcome.ACKNOWLEDGE, wait);
         }
     }

@@ -23,6 +23,7 @@ import static io.quorummq.model.Feature.SIZE_LIMIT;
 import static io.quorummq.model.Feature.TOPIC;
 import static io.quorummq.model.Feature.UNUSED_COPY;
 import static io.quorummq.model.Feature.WRONG_QUEUE_NAME;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.control.protocol.OutboxListing;
 import io.quorummq.push.TestEndpoint;
@@ -236,8 +237,19 @@ final class Topology implements AutoCloseable {
             var push = Map.of("protocol", "http", "endpoint", endpoint.get().address(), "contentFormat", "SIMPLIFIED");
             rest().call("PUT", last().path() + "/subscriptions/all", push);
         } else if (scenario.hasSubscriber()) {
+            if (scenario.features().equals(List.of(Feature.NO_LOCAL))) {
+                verifyOwnMessageIsSkipped();
+            }
             subscriber().subscribe(scenario, last(), 0, Duration.ZERO);
         }
+    }
+
+    /** The scenario's own messages come from other connections, so they cannot show that no-local skips any. */
+    private void verifyOwnMessageIsSkipped() throws Exception {
+        var other = new Outgoing(scenario, 98, 100);
+        assertThat(subscriber().receiveAfterOwn(last(), new Outgoing(scenario, 99, 100), other))
+                .as("the first message of a no-local subscriber")
+                .containsExactly(other.asReceived());
     }
 
     /** Creates a queue and the subscription that feeds it. */

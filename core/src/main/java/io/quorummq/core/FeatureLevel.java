@@ -107,6 +107,9 @@ public interface FeatureLevel {
     /** The level at which readers of the logs verify their history, archives have unique names, and a standby is told of its removal. */
     int VERIFIED_COPIES = 6;
 
+    /** The level at which all shards of a tenant are closed before it is deleted, and a leftover part can be restored. */
+    int TENANT_CLOSING = 6;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

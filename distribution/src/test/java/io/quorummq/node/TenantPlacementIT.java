@@ -15,7 +15,9 @@ import io.quorummq.control.layout.Layout;
 import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
+import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
@@ -39,6 +41,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how tenants are placed on the three shards of a three-node cluster, and how their requests find them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -124,6 +128,49 @@ final class TenantPlacementIT {
         assertThatThrownBy(() -> operate("ListQueue tenant=short")).hasMessageContaining("tenant list");
         cluster.command("tenant", "create", "short", "--shard=2");
         assertThat(shardsOfTenants()).containsEntry("short", 2L);
+    }
+
+    @Test
+    void tenantThatAnInterruptedDeletionHasClosedIsReopened() throws IOException {
+        cluster.command("tenant", "create", "closed", "--shard=1");
+        var tenant = tenants(1).get(new TenantName("closed"));
+        var stage = DeletionStage.NONE.nextAttempt();
+        join(tenants(1).ownership().advanceDeletion(tenant, stage));
+
+        whileLeaderless(0, () -> {});
+
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> operate("CreateQueue queueName=again tenant=closed"));
+        operate("DeleteQueue queueName=again tenant=closed");
+        assertThatThrownBy(() -> join(tenants(1).ownership().dropClosed(tenant, stage)))
+                .hasMessageContaining("canceled this deletion");
+        operate("DeleteTenant tenantName=closed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gone, false", "blocked, true"})
+    void repeatedDeletionRestoresALeftoverPartSoThatItCanBeEmptied(String name, boolean hasUnusableSuccessor) {
+        cluster.command("tenant", "create", name, "--shard=2");
+        operate("CreateQueue queueName=m1 tenant=" + name);
+        operate("SendMessage queueName=m1 msgBody=late tenant=" + name);
+        var part = TestRanges.withPrefix(new Tenant(new TenantName(name), Map.of(), 1, 1), "m", 2);
+        TestRanges.store(tenants(2), part);
+        if (!hasUnusableSuccessor) {
+            join(tenants(0).delete(part.name()));
+            assertThatThrownBy(() -> operate("CreateTenant shard=2 tenantName=" + name))
+                    .hasMessageContaining("run 'quorummq tenant delete " + name);
+            assertThat(tenants(0).exists(part.name())).isFalse();
+        }
+
+        assertThatThrownBy(() -> operate("DeleteTenant tenantName=" + name)).hasMessageContaining("1 messages");
+
+        assertThat(operate("ReceiveMessage queueName=m1 tenant=" + name).text("msgBody"))
+                .isEqualTo("late");
+        operate("DeleteQueue queueName=m1 tenant=" + name);
+        operate("DeleteTenant tenantName=" + name);
+        cluster.command("tenant", "create", name, "--shard=2");
+        operate("CreateQueue queueName=m1 tenant=" + name);
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.quorummq.core.tenant;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -44,6 +45,24 @@ public interface TenantOwnership {
      * moved.
      */
     CompletionStage<Void> drop(Tenant tenant);
+
+    /** Returns the stages of the tenants of which this shard owns a part, without those at {@link DeletionStage#NONE}. */
+    Map<TenantName, DeletionStage> deletionStages();
+
+    /**
+     * Closes or reopens this shard's part of a tenant, unless it has reached the stage already or is gone. The stage
+     * survives failovers and splits. Closing fails as {@link #drop} does, and also if the part is at a later stage.
+     */
+    CompletionStage<Void> advanceDeletion(Tenant tenant, DeletionStage stage);
+
+    /** Works like {@link #drop}, but fails if the tenant is no longer at the stage that has closed it. */
+    CompletionStage<Void> dropClosed(Tenant tenant, DeletionStage stage);
+
+    /**
+     * Turns the part that an earlier tenant of this name has left on this shard into the given tenant, which keeps its
+     * queues and messages. Has no effect without such a part.
+     */
+    CompletionStage<Void> restoreLeftover(Tenant tenant);
 
     /**
      * Takes the addresses that begin with a new tenant's name away from the default tenant on this data shard. The call

@@ -27,6 +27,8 @@ import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.split.SplitCheck;
+import io.quorummq.core.artemis.tenant.TenantAdmissions;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendSteps implements ActiveMQServerMessagePlugin {
     private final MessageRouter router;
+    private final TenantAdmissions admissions;
     private final Map<Phase, SendStep[]> steps = new EnumMap<>(Phase.class);
 
     /** The methods of {@link SendStep}. */
@@ -64,6 +67,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
             UnsafeMessageInterceptor unsafe,
             FederationDurabilityPlugin federation) {
         router = server.router();
+        admissions = context.part(TenantEngine.class).admissions();
         var producerRules = new ProducerRulesPlugin(server, context.queues(), policy, context.clock());
         var duplicateIds = server.repeatedSends();
         var deletedQueues = new DeletedQueueSendGuard();
@@ -108,6 +112,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 oversized, // Dead-letters a message from another broker that exceeds maxMsgSize.
                 context.part(DisabledRoutes.class), // Rejects a message that needs an unreadable filter.
                 topicRules, // Rejects a message that an unreadable subscription would miss.
+                admissions, // Rejects a message for a tenant that is being deleted.
                 server.autoDeletion(), // Keeps the queues from being deleted as empty.
                 router, // Applies the table in Origin to a message that no queue takes.
                 arrival, // Sets the arrival time, and makes a copy durable.
@@ -127,8 +132,9 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 events, // Publishes the events once the message is durable.
                 trace, // Records the trace events likewise.
                 delays, // Schedules a delayed message likewise.
+                admissions, // Keeps the tenant from being deleted until the queue counts the message.
                 router); // Accounts for a message that a full address has dropped.
-        define(Phase.ON_STORE_FAILURE, trace);
+        define(Phase.ON_STORE_FAILURE, admissions, trace);
 
         // 5. The client gets its response when these steps have run and the writes are durable.
         define(
@@ -171,6 +177,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
         try {
             run(Phase.BEFORE_STORE, step -> step.beforeStore(message, context));
         } catch (ActiveMQException | RuntimeException e) {
+            admissions.onStoreFailure(message);
             router.onRejection(message, context, e);
             throw e;
         }

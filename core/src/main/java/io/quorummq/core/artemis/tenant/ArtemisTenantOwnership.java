@@ -1,15 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.tenant;
 
+import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.MisroutedException;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.TenantOwnership;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Changes which tenants an engine owns.
@@ -63,15 +68,27 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
                             .isPresent()) {
                 return known;
             }
-            requireNoPredecessor(tenant);
-            // A split leaves records of other shards' tenants behind, which may have been deleted since.
-            tenants.removeAddresses(tenant.name());
-            store(tenant.onShard(shard()));
-            var queues = new TenantDeadLetterQueues(tenants.server(), tenant.name());
-            queues.configureFor(queues.match());
-            queues.create(engine.owners());
+            ArtemisTenants.Change replace = () -> {
+                // A split leaves records of other shards' tenants behind, which may have been deleted since.
+                tenants.removeAddresses(tenant.name());
+                store(tenant.onShard(shard()));
+            };
+            if (known.isPresent()) {
+                // The new tenant must not inherit the data of an earlier one that shard 0 has no record of.
+                tenants.whileEmpty(tenant.name(), replace);
+            } else {
+                replace.run();
+            }
+            open(tenant.name());
             return find(tenant.name());
         });
+    }
+
+    private void open(TenantName name) throws Exception {
+        engine.applyStage(name);
+        var queues = new TenantDeadLetterQueues(tenants.server(), name);
+        queues.configureFor(queues.match());
+        queues.create(engine.owners());
     }
 
     /** A tenant only ever moves to a new shard, so a record that names an older one does not report a move. */
@@ -102,13 +119,6 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
                         .isPresent();
     }
 
-    /** Keeps a new tenant from inheriting the data of an earlier one that shard 0 has no record of. */
-    private void requireNoPredecessor(Tenant tenant) {
-        if (find(tenant.name()).isPresent()) {
-            tenants.requireEmpty(tenant.name());
-        }
-    }
-
     @Override
     public CompletionStage<Void> requireEmpty(Tenant tenant) {
         return control.call(() -> {
@@ -122,18 +132,96 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
     @Override
     public CompletionStage<Void> drop(Tenant tenant) {
         return control.call(() -> {
-            if (isObsolete(tenant)) {
+            dropNow(tenant);
+            return null;
+        });
+    }
+
+    private void dropNow(Tenant tenant) throws Exception {
+        if (isObsolete(tenant)) {
+            return;
+        }
+        if (isCurrent(tenant)) {
+            requireRoutedCorrectly(tenant.name());
+        }
+        if (find(tenant.name()).isEmpty()) {
+            engine.drop(tenant);
+            return;
+        }
+        tenants.whileEmpty(tenant.name(), () -> {
+            tenants.removeAddresses(tenant.name());
+            engine.drop(tenant);
+        });
+    }
+
+    private boolean isCurrent(Tenant tenant) {
+        engine.requireReadable(tenant.name());
+        return find(tenant.name())
+                .filter(known -> known.createdMillis() == tenant.createdMillis())
+                .isPresent();
+    }
+
+    @Override
+    public Map<TenantName, DeletionStage> deletionStages() {
+        return engine.usages().keySet().stream()
+                .map(name -> Map.entry(name, engine.stageOf(name)))
+                .filter(entry -> entry.getValue().isAfter(DeletionStage.NONE))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    @Override
+    public CompletionStage<Void> advanceDeletion(Tenant tenant, DeletionStage stage) {
+        return control.call(() -> {
+            var name = tenant.name();
+            if (!isCurrent(tenant)) {
                 return null;
             }
-            var known = find(tenant.name());
-            if (known.isPresent()) {
-                if (known.get().createdMillis() == tenant.createdMillis()) {
-                    requireRoutedCorrectly(tenant.name());
+            requireRoutedCorrectly(name);
+            if (stage.isAfter(engine.stageOf(name))) {
+                if (stage.isClosed()) {
+                    tenants.whileEmpty(name, () -> engine.storeStage(name, stage));
+                } else {
+                    engine.storeStage(name, stage);
+                    open(name);
                 }
-                tenants.requireEmpty(tenant.name());
-                tenants.removeAddresses(tenant.name());
+            } else if (stage.isClosed()) {
+                requireStage(name, stage);
             }
-            engine.drop(tenant);
+            return null;
+        });
+    }
+
+    private void requireStage(TenantName name, DeletionStage stage) {
+        if (!engine.stageOf(name).equals(stage)) {
+            throw CmqError.PARAMETERS_ERROR
+                    .because("tenant", name, "a new attempt, because a failover has canceled this deletion")
+                    .withKind(ErrorKind.TENANT_IN_USE);
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> dropClosed(Tenant tenant, DeletionStage stage) {
+        return control.call(() -> {
+            if (isCurrent(tenant)) {
+                requireRoutedCorrectly(tenant.name());
+                requireStage(tenant.name(), stage);
+            }
+            dropNow(tenant);
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> restoreLeftover(Tenant tenant) {
+        return control.call(() -> {
+            var isLeftover = !isObsolete(tenant)
+                    && find(tenant.name())
+                            .filter(known -> known.createdMillis() < tenant.createdMillis() && !isForeign(known))
+                            .isPresent();
+            if (isLeftover) {
+                engine.store(tenant);
+                open(tenant.name());
+            }
             return null;
         });
     }

@@ -238,8 +238,10 @@ public record ArtemisTenants(
     public CompletionStage<Void> delete(TenantName name) {
         return control.call(() -> {
             requireDeletable(name);
-            removeAddresses(name);
-            engine.remove(name);
+            whileEmpty(name, () -> {
+                removeAddresses(name);
+                engine.remove(name);
+            });
             return null;
         });
     }
@@ -257,8 +259,23 @@ public record ArtemisTenants(
         requireEmpty(name);
     }
 
+    /** Makes a change that needs an empty tenant. The first check keeps a busy tenant from being closed for a moment. */
+    void whileEmpty(TenantName name, Change change) throws Exception {
+        requireEmpty(name);
+        engine.admissions().close(name);
+        try {
+            requireEmpty(name);
+            change.run();
+        } finally {
+            engine.applyStage(name);
+        }
+    }
+
     void requireEmpty(TenantName name) {
         engine.requireReadable(name);
+        // A send that ends after this line has been counted by its queue.
+        var hasPendingSends = engine.admissions().hasPendingSends(name);
+        var where = engine.owners().hasRanges(name) ? " on shard " + engine.owners().shard() : "";
         var left = engine.resourcesOf(name);
         // No call deletes an address that is not listed as a topic, such as that of a former wildcard subscription.
         var topics = left.topicsSubscribedOr(address -> TopicName.fromAddress(name, address)
@@ -269,10 +286,12 @@ public record ArtemisTenants(
                 name,
                 ErrorKind.TENANT_IN_USE,
                 "an empty tenant; this one has " + left.queues() + " queues, " + topics + " topics and "
-                        + left.messages() + " messages"
-                        + (engine.owners().hasRanges(name)
-                                ? " on shard " + engine.owners().shard()
-                                : ""));
+                        + left.messages() + " messages" + where);
+        require(
+                !hasPendingSends,
+                name,
+                ErrorKind.TENANT_IN_USE,
+                "an empty tenant; this one has an unfinished send or transaction" + where);
     }
 
     void removeAddresses(TenantName name) throws Exception {
@@ -310,5 +329,10 @@ public record ArtemisTenants(
         if (!holds) {
             throw CmqError.PARAMETERS_ERROR.because("tenant", name, allowed).withKind(kind);
         }
+    }
+
+    /** A change of a tenant's record or addresses. */
+    interface Change {
+        void run() throws Exception;
     }
 }

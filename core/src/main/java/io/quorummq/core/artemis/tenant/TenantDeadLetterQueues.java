@@ -18,6 +18,11 @@ record TenantDeadLetterQueues(ActiveMQServer server, TenantName tenant) {
         return SimpleString.of(tenant.addressOf("ExpiryQueue"));
     }
 
+    /** Returns true for the name of every tenant's queues, qualified or not, and for few other names. */
+    static boolean mayInclude(String name) {
+        return name.endsWith(".DLQ") || name.endsWith(".ExpiryQueue");
+    }
+
     boolean contains(SimpleString name) {
         return name.equals(deadLetterAddress()) || name.equals(expiryAddress());
     }

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.limit.QueueLimit;
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -32,6 +33,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     private final HiddenMessageTotals hidden;
     private final TenantRecords records;
     private final TenantResourceTracker census;
+    private final TenantAdmissions admissions;
     private final QueueLimit queueLimit;
     private final DeferredQueues deferred;
     private final Map<TenantName, TenantUsage> usages = new ConcurrentHashMap<>();
@@ -52,6 +54,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         this.hidden = hidden;
         this.records = new TenantRecords(server::getStorageManager, unreadable);
         this.census = new TenantResourceTracker(server, owners);
+        this.admissions = new TenantAdmissions(server, owners);
         put(new Tenant(TenantName.DEFAULT, Map.of()));
     }
 
@@ -60,7 +63,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
      */
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(census, this);
+        return List.of(census, admissions, this);
     }
 
     /** Sets the creation times of the tenants whose predecessors this shard must not serve. */
@@ -88,6 +91,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public void load() {
         read();
         census.recount();
+        usages.keySet().forEach(this::applyStage);
         restoreAddressSettings();
     }
 
@@ -105,7 +109,9 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public void start() {
         try {
             for (var queues : deadLetterQueues()) {
-                queues.create(owners);
+                if (!admissions.isClosed(queues.tenant())) {
+                    queues.create(owners);
+                }
             }
         } catch (Exception e) {
             throw new IllegalStateException(
@@ -122,6 +128,10 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
 
     public TenantResolver owners() {
         return owners;
+    }
+
+    public TenantAdmissions admissions() {
+        return admissions;
     }
 
     Map<TenantName, TenantUsage> usages() {
@@ -170,6 +180,27 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         put(tenant);
     }
 
+    /** Returns the stage of this shard's part of a tenant. A record that a split has left behind has none. */
+    DeletionStage stageOf(TenantName name) {
+        return find(name)
+                .filter(tenant -> !owners.isForeign(name))
+                .map(records::stageOf)
+                .orElse(DeletionStage.NONE);
+    }
+
+    void storeStage(TenantName name, DeletionStage stage) throws Exception {
+        records.store(of(name).tenant(), stage);
+    }
+
+    /** Closes or opens the tenant according to its stored stage. */
+    void applyStage(TenantName name) {
+        if (stageOf(name).isClosed()) {
+            admissions.close(name);
+        } else {
+            admissions.open(name);
+        }
+    }
+
     /** Changes the owner in a tenant's record, and returns when the change is durable. */
     void assign(TenantName name, int shard) throws Exception {
         var tenant = of(name).tenant();
@@ -200,6 +231,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
             usage.delete();
         }
         census.forget(name);
+        admissions.open(name);
     }
 
     /** Rejects a new queue or subscription if it, or its topic, would exceed a limit of its tenant or of the broker. */
@@ -208,6 +240,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         if (server.locateQueue(queue.getName()) != null) {
             return;
         }
+        requireOpen(usage.name());
         var routing = Objects.requireNonNullElseGet(
                 queue.getRoutingType(),
                 () -> server.getAddressSettingsRepository()
@@ -226,8 +259,18 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         var known = server.getAddressInfo(address);
         if (known == null || !known.getRoutingTypes().contains(RoutingType.MULTICAST)) {
             var usage = at(address);
+            requireOpen(usage.name());
             usage.require(Quota.TOPICS, () -> resourcesOf(usage.name()).topics() + 1);
             queueLimit.requireCapacityForTopic(address);
+        }
+    }
+
+    /** Gives HTTP callers an error of their API, before {@link TenantAdmissions} would reject the creation. */
+    private void requireOpen(TenantName name) {
+        if (admissions.isClosed(name)) {
+            throw CmqError.INTERNAL_ERROR
+                    .explained("tenant " + name + " is being deleted")
+                    .withKind(ErrorKind.UNAVAILABLE);
         }
     }
 

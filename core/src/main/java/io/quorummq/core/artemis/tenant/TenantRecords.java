@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.queue.UnreadableKind;
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Quota;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -28,7 +30,7 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 /**
  * Stores tenants as text records. A record consists of the format number, {@code created=MILLIS} and one entry such as
  * {@code maxQps=100} per limit, separated by spaces. It includes {@code shard=NUMBER} unless shard 0 is the tenant's
- * home, and {@code spread=1} and {@code ranges=TEXT} if they apply.
+ * home, and {@code spread=1}, {@code ranges=TEXT} and {@code deletion=STAGE} if they apply.
  */
 public final class TenantRecords {
     /** The kind under which the records are stored, keyed by tenant name. */
@@ -39,6 +41,7 @@ public final class TenantRecords {
     private static final String SHARD = "shard";
     private static final String SPREAD = "spread";
     private static final String RANGES = "ranges";
+    private static final String DELETION = "deletion";
     private static final String ENDED = "ended";
 
     /** The number of dropped tenants that a data shard remembers. */
@@ -50,6 +53,7 @@ public final class TenantRecords {
     private final KeyValueRecords records;
     private final UnreadableItems unreadable;
     private final List<String> invalidNames = new ArrayList<>();
+    private final Map<TenantName, StoredStage> stages = new ConcurrentHashMap<>();
 
     TenantRecords(Supplier<StorageManager> storage, UnreadableItems unreadable) {
         this.records = new KeyValueRecords(KIND, storage, unreadable);
@@ -63,11 +67,13 @@ public final class TenantRecords {
                 (key, stored) -> {
                     if (!isTombstone(stored)) {
                         var name = new TenantName(key);
-                        var tenant = read(name, List.of(stored.split(" ", -1)));
+                        var words = List.of(stored.split(" ", -1));
+                        var tenant = read(name, words);
                         if (isReplaced.test(tenant)) {
                             throw new IllegalStateException(
                                     "the shard was restored with a deleted tenant of the same name: see docs/operations/disaster-recovery.md#after-a-recovery");
                         }
+                        stages.put(name, new StoredStage(tenant.createdMillis(), readStage(words)));
                         tenants.putIfAbsent(name, tenant);
                     }
                 },
@@ -122,6 +128,10 @@ public final class TenantRecords {
                 NameRanges.parse(value(words, RANGES).orElse("")));
     }
 
+    private static DeletionStage readStage(List<String> words) {
+        return new DeletionStage(number(words, DELETION).orElse(0));
+    }
+
     private static OptionalLong number(List<String> words, String key) {
         return value(words, key).stream().mapToLong(Long::parseLong).findFirst();
     }
@@ -140,7 +150,7 @@ public final class TenantRecords {
 
     /** Returns the text of the default tenant's first record, which is not stored until something is changed. */
     public static String ofDefaultTenant() {
-        return format(new Tenant(TenantName.DEFAULT, Map.of()));
+        return format(new Tenant(TenantName.DEFAULT, Map.of()), DeletionStage.NONE);
     }
 
     /** Returns the text of a stored record with another owner, for changing a journal that no engine is using. */
@@ -154,16 +164,26 @@ public final class TenantRecords {
     }
 
     private static String changed(String stored, UnaryOperator<Tenant> change) {
-        return isTombstone(stored)
-                ? stored
-                : format(change.apply(read(TenantName.DEFAULT, List.of(stored.split(" ", -1)))));
+        var words = List.of(stored.split(" ", -1));
+        return isTombstone(stored) ? stored : format(change.apply(read(TenantName.DEFAULT, words)), readStage(words));
+    }
+
+    /** Returns the stored stage of this tenant, and never that of another one with the same name. */
+    DeletionStage stageOf(Tenant tenant) {
+        var stored = stages.get(tenant.name());
+        return stored != null && stored.createdMillis() == tenant.createdMillis() ? stored.stage() : DeletionStage.NONE;
     }
 
     void store(Tenant tenant) throws Exception {
-        records.store(tenant.name().value(), format(tenant));
+        store(tenant, stageOf(tenant));
     }
 
-    private static String format(Tenant tenant) {
+    void store(Tenant tenant, DeletionStage stage) throws Exception {
+        records.store(tenant.name().value(), format(tenant, stage));
+        stages.put(tenant.name(), new StoredStage(tenant.createdMillis(), stage));
+    }
+
+    private static String format(Tenant tenant, DeletionStage stage) {
         var words = new StringJoiner(" ").add(FORMAT).add(CREATED + "=" + tenant.createdMillis());
         tenant.limits().forEach((quota, limit) -> words.add(quota.parameter() + "=" + limit));
         if (tenant.shard() != 0) {
@@ -175,18 +195,23 @@ public final class TenantRecords {
         if (!tenant.ranges().isEmpty()) {
             words.add(RANGES + "=" + tenant.ranges().text());
         }
+        if (stage.isAfter(DeletionStage.NONE)) {
+            words.add(DELETION + "=" + stage.number());
+        }
         return words.toString();
     }
 
     /** Deletes a tenant durably. A tombstone is stored first, because a deletion alone is not durable on return. */
     void delete(TenantName name) throws Exception {
         records.store(name.value(), ENDED);
+        stages.remove(name);
         records.delete(name.value());
     }
 
     /** Replaces a tenant's record with a tombstone that stays, so that a delayed adoption can be rejected. */
     void drop(Tenant tenant) throws Exception {
         records.store(tenant.name().value(), ENDED + " " + CREATED + "=" + tenant.createdMillis());
+        stages.remove(tenant.name());
         var others = new HashMap<String, Long>();
         records.forEach(
                 (key, stored) -> {
@@ -219,4 +244,6 @@ public final class TenantRecords {
         var created = DROPPED.matcher(stored);
         return created.find() ? Long.parseLong(created.group(1)) : 0;
     }
+
+    private record StoredStage(long createdMillis, DeletionStage stage) {}
 }

@@ -3,6 +3,7 @@ package io.quorummq.control.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -31,7 +32,7 @@ final class EngineFiles {
     EngineFiles(LeaderFiles files) throws IOException {
         this.files = files;
         read(TENANTS).lines().map(line -> line.split(" ", 2)).forEach(words -> stored.put(words[0], words[1]));
-        stored.putIfAbsent(TenantName.DEFAULT.value(), text(new Tenant(TenantName.DEFAULT, Map.of())));
+        stored.putIfAbsent(TenantName.DEFAULT.value(), text(new Tenant(TenantName.DEFAULT, Map.of()), DeletionStage.NONE));
         parse();
         messages = Message.parse(read(Message.FILE));
     }
@@ -45,9 +46,9 @@ final class EngineFiles {
         files.sync();
     }
 
-    private static String text(Tenant tenant) {
+    private static String text(Tenant tenant, DeletionStage stage) {
         return tenant.createdMillis() + " " + tenant.shard() + " " + tenant.isSpread() + " "
-                + tenant.ranges().text();
+                + tenant.ranges().text() + " " + stage.number();
     }
 
     private void parse() {
@@ -87,7 +88,19 @@ final class EngineFiles {
     }
 
     void store(Tenant tenant) throws IOException {
-        change(next -> next.put(tenant.name().value(), text(tenant)));
+        store(tenant, stageOf(tenant));
+    }
+
+    void store(Tenant tenant, DeletionStage stage) throws IOException {
+        change(next -> next.put(tenant.name().value(), text(tenant, stage)));
+    }
+
+    DeletionStage stageOf(Tenant tenant) {
+        return find(tenant.name())
+                .filter(known -> known.createdMillis() == tenant.createdMillis())
+                .map(known -> stored.getOrDefault(known.name().value(), "").split(" ", -1)[4])
+                .map(number -> new DeletionStage(Long.parseLong(number)))
+                .orElse(DeletionStage.NONE);
     }
 
     void retain(Predicate<TenantName> isKept) throws IOException {

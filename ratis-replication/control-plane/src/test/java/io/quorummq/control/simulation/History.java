@@ -75,7 +75,6 @@ final class History {
         while (loop.violation().isEmpty()) {
             faults.end();
             users.cancelDrains();
-            users.emptyLeftoverParts();
             loop.runFor(CHECK_PERIOD);
             var unsettled = new SettlementChecker(cluster).unsettled();
             var revision = cluster.checker.layout().revision();

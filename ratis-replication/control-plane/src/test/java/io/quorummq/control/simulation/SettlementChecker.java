@@ -32,6 +32,7 @@ record SettlementChecker(SimulatedCluster cluster) {
                                 .flatMap(shard -> ofShard(shard, layout).stream()),
                         engines.get(0).ownership().records().stream()
                                 .flatMap(tenant -> ofTenant(tenant, layout, engines)),
+                        engines.stream().flatMap(engine -> ofParts(engine, engines.get(0))),
                         engines.stream()
                                 .filter(engine ->
                                         engine.revision() != engines.get(0).revision())
@@ -84,6 +85,20 @@ record SettlementChecker(SimulatedCluster cluster) {
                         Collections.frequency(leaders, leaders.get(shard)) - Collections.frequency(leaders, node) >= 2)
                 .findAny()
                 .map(node -> node + " could lead shard " + shard + "; the leaders are " + leaders);
+    }
+
+    /** Finds the tenants that are still closed, and the messages of deleted tenants. */
+    private static Stream<String> ofParts(SimulatedEngine engine, SimulatedEngine first) {
+        return Stream.concat(
+                engine.ownership().deletionStages().entrySet().stream()
+                        .filter(stage -> stage.getValue().isClosed())
+                        .map(stage -> "shard " + engine.shard() + " keeps tenant " + stage.getKey() + " closed"),
+                engine.messages().stream()
+                        .filter(message -> first.ownership()
+                                .find(message.tenant())
+                                .filter(known -> known.createdMillis() == message.createdMillis())
+                                .isEmpty())
+                        .map(message -> "shard " + engine.shard() + " has " + message + " of a deleted tenant"));
     }
 
     private Stream<String> ofTenant(Tenant tenant, Layout layout, List<SimulatedEngine> engines) {

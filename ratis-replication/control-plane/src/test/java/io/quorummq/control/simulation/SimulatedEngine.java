@@ -73,6 +73,7 @@ final class SimulatedEngine implements ShardEngine, Tenants {
         return ownership.run(() -> {
             if (serving(message.tenant(), message.name())
                     .filter(known -> known.createdMillis() == message.createdMillis())
+                    .filter(known -> !files.stageOf(known).isClosed())
                     .isEmpty()) {
                 throw new MisroutedException(message.tenant(), shard());
             }

@@ -2,6 +2,8 @@
 package io.quorummq.control.simulation;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.MisroutedException;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -9,9 +11,11 @@ import io.quorummq.core.tenant.TenantOwnership;
 import io.quorummq.core.thread.FutureExecutor;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /** A model of {@code ArtemisTenantOwnership}, with the same rules and without queues. */
 record SimulatedOwnership(int shard, EngineFiles files, FutureExecutor control) implements TenantOwnership {
@@ -91,7 +95,7 @@ record SimulatedOwnership(int shard, EngineFiles files, FutureExecutor control) 
 
     void requireNoMessages(TenantName name) {
         if (files.messages().stream().anyMatch(message -> message.tenant().equals(name))) {
-            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "an empty tenant");
+            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "an empty tenant").withKind(ErrorKind.TENANT_IN_USE);
         }
     }
 
@@ -106,13 +110,62 @@ record SimulatedOwnership(int shard, EngineFiles files, FutureExecutor control) 
 
     @Override
     public CompletionStage<Void> drop(Tenant tenant) {
+        return run(() -> dropNow(tenant));
+    }
+
+    private void dropNow(Tenant tenant) throws IOException {
+        if (!isObsolete(tenant)) {
+            same(tenant).ifPresent(known -> requireRoutedCorrectly(known.name()));
+            requireNoMessages(tenant.name());
+            files.drop(tenant);
+        }
+    }
+
+    @Override
+    public Map<TenantName, DeletionStage> deletionStages() {
+        return records().stream()
+                .filter(tenant -> !isForeign(tenant) && files.stageOf(tenant).isAfter(DeletionStage.NONE))
+                .collect(Collectors.toMap(Tenant::name, files::stageOf));
+    }
+
+    @Override
+    public CompletionStage<Void> advanceDeletion(Tenant tenant, DeletionStage stage) {
         return run(() -> {
-            if (!isObsolete(tenant)) {
-                same(tenant).ifPresent(known -> requireRoutedCorrectly(known.name()));
-                requireNoMessages(tenant.name());
-                files.drop(tenant);
+            var known = same(tenant);
+            if (known.isPresent()) {
+                requireRoutedCorrectly(tenant.name());
+                if (stage.isAfter(files.stageOf(tenant))) {
+                    if (stage.isClosed()) {
+                        requireNoMessages(tenant.name());
+                    }
+                    files.store(known.get(), stage);
+                } else if (stage.isClosed()) {
+                    requireStage(tenant, stage);
+                }
             }
         });
+    }
+
+    private void requireStage(Tenant tenant, DeletionStage stage) {
+        if (!files.stageOf(tenant).equals(stage)) {
+            throw CmqError.PARAMETERS_ERROR.because("tenant", tenant.name(), "a new attempt");
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> dropClosed(Tenant tenant, DeletionStage stage) {
+        return run(() -> {
+            if (same(tenant).isPresent()) {
+                requireRoutedCorrectly(tenant.name());
+                requireStage(tenant, stage);
+            }
+            dropNow(tenant);
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> restoreLeftover(Tenant tenant) {
+        throw new UnsupportedOperationException("no simulated deletion may leave data behind");
     }
 
     @Override

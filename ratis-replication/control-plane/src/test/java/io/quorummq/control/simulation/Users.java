@@ -132,26 +132,6 @@ final class Users {
                 .forEach(node -> execute(Call.of(AdminCommands.DRAIN, new DrainRequest(node, true))));
     }
 
-    /** Empties the parts of deleted tenants that received a message during the deletion. They are never dropped by themselves. */
-    void emptyLeftoverParts() {
-        var engines = cluster.checker.currentEngines();
-        if (engines.isEmpty() || engines.get(0).shard() != 0) {
-            return;
-        }
-        for (var engine : engines) {
-            engine.ownership().records().stream()
-                    .filter(part -> part.shard() != engine.shard()
-                            && engine.messages().stream()
-                                    .anyMatch(message -> message.tenant().equals(part.name())))
-                    .filter(part -> engines.get(0)
-                            .ownership()
-                            .find(part.name())
-                            .filter(known -> known.createdMillis() == part.createdMillis())
-                            .isEmpty())
-                    .forEach(part -> count("leftover part emptied", engine.consumeAll(part.name())));
-        }
-    }
-
     private void execute(Call<?> call) {
         var name = call.type().name();
         loop.trace("OPERATOR " + name

@@ -5,6 +5,8 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.storage.StorageOperation;
+import io.quorummq.core.artemis.tenant.TenantAdmissions;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.MisroutedException;
 import java.util.ArrayList;
@@ -41,13 +43,15 @@ final class BatchReceiver {
 
     private final ActiveMQServer server;
     private final TenantResolver owners;
+    private final TenantAdmissions admissions;
     private final BatchDelivery.Factory deliveries;
     private final PositionJournal journal;
     private final Map<Long, SourceShard> sources = new HashMap<>();
 
-    BatchReceiver(ActiveMQServer server, TenantResolver owners, BatchDelivery.Factory deliveries) {
+    BatchReceiver(ActiveMQServer server, TenantEngine tenants, BatchDelivery.Factory deliveries) {
         this.server = server;
-        this.owners = owners;
+        this.owners = tenants.owners();
+        this.admissions = tenants.admissions();
         this.deliveries = deliveries;
         this.journal = new PositionJournal(server);
     }
@@ -70,7 +74,8 @@ final class BatchReceiver {
 
     /** Returns a future that completes when the messages that the receipt lists are durable. */
     CompletableFuture<BatchReceipt> receive(ForwardBatch batch) throws Exception {
-        if (!owners.of(batch.address()).equals(batch.tenant()) || owners.isForeign(batch.address())) {
+        // The messages of a closed tenant stay in their outbox, where they make its deletion fail.
+        if (admissions.isClosed(batch.tenant()) || !owners.of(batch.address()).equals(batch.tenant()) || owners.isForeign(batch.address())) {
             throw new MisroutedException(batch.tenant(), batch.tenant().nameOf(batch.address()), owners.shard());
         }
         var source = sourceOf(batch.source());

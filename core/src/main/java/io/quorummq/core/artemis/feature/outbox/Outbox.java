@@ -77,6 +77,21 @@ final class Outbox {
         return !isClosed;
     }
 
+    /** Ends a reservation without a call of {@link #store}. */
+    void cancelReservation() {
+        release(0);
+    }
+
+    /** Reads the reservations first, because a message is counted by the queue before its reservation ends. */
+    boolean isInUse() {
+        synchronized (this) {
+            if (reservations > 0) {
+                return true;
+            }
+        }
+        return queue.getMessageCount() > 0;
+    }
+
     private synchronized void release(long fileBytes) {
         reservedFileBytes.addAndGet(-fileBytes);
         reservations--;

@@ -70,9 +70,10 @@ public final class OutboxEngine implements SendStep.Provider {
         var destinations = new DestinationResolver(server, tenants, security);
         this.targets = new TargetDescriber(server, context, destinations);
         this.receiver = new BatchReceiver(
-                server, owners, new BatchDelivery.Factory(server, context, policy, repeatedSends, destinations));
+                server, tenants, new BatchDelivery.Factory(server, context, policy, repeatedSends, destinations));
         this.messageBytesMax = Math.min(MESSAGE_BYTES_MAX, context.budget().nodeHeapBytes() / HEAP_DIVISOR);
-        this.routing = new RemoteRouting(server, owners, outboxes, messageBytesMax, context.clock(), context.level());
+        this.routing = new RemoteRouting(server, tenants, outboxes, messageBytesMax, context.clock(), context.level());
+        tenants.admissions().watchOutboxes(outboxes::isInUseBy);
         owners.beforeRanges(routing::install);
     }
 

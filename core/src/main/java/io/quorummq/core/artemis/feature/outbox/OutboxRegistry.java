@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.OutboxName;
 import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.tenant.TenantName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -168,6 +169,11 @@ final class OutboxRegistry implements ActiveMQServerResourcePlugin {
 
     Optional<Outbox> find(String address) {
         return Optional.ofNullable(outboxes.get(address));
+    }
+
+    boolean isInUseBy(TenantName tenant) {
+        return outboxes.values().stream()
+                .anyMatch(outbox -> outbox.name().tenant().equals(tenant) && outbox.isInUse());
     }
 
     Collection<Outbox> all() {

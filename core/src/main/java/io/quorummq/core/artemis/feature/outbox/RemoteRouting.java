@@ -15,6 +15,8 @@ import io.quorummq.core.artemis.queue.routing.Routing;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.tenant.TenantAdmissions;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -50,6 +52,7 @@ final class RemoteRouting implements SendStep {
 
     private final ActiveMQServer server;
     private final TenantResolver owners;
+    private final TenantAdmissions admissions;
     private final OutboxRegistry outboxes;
     private final long messageBytesMax;
     private final InstantSource clock;
@@ -58,13 +61,14 @@ final class RemoteRouting implements SendStep {
 
     RemoteRouting(
             ActiveMQServer server,
-            TenantResolver owners,
+            TenantEngine tenants,
             OutboxRegistry outboxes,
             long messageBytesMax,
             InstantSource clock,
             FeatureLevel level) {
         this.server = server;
-        this.owners = owners;
+        this.owners = tenants.owners();
+        this.admissions = tenants.admissions();
         this.outboxes = outboxes;
         this.messageBytesMax = messageBytesMax;
         this.clock = clock;
@@ -132,7 +136,7 @@ final class RemoteRouting implements SendStep {
                         + ". Send it with a credential that has --near for this address");
             }
             var envelope = Envelope.of(message, context, isExtraCopy(message, routing), level);
-            var outbox = outboxes.reserve(address);
+            var outbox = reserveOutbox(address);
             outbox.store(envelope, clock.millis(), tx);
             context.addQueue(outbox.queue().getAddress(), outbox.queue());
         } catch (ActiveMQException rejection) {
@@ -156,6 +160,16 @@ final class RemoteRouting implements SendStep {
             }
             throw rejection;
         }
+    }
+
+    /** Checks the tenant after the reservation, so that a deletion either sees the reservation or rejects the send. */
+    private Outbox reserveOutbox(String address) throws Exception {
+        var outbox = outboxes.reserve(address);
+        if (admissions.isClosed(outbox.name().tenant()) || !owners.isRemote(address)) {
+            outbox.cancelReservation();
+            throw new SendRejectedException("cannot forward a message to " + address + ": its tenant is being deleted");
+        }
+        return outbox;
     }
 
     /**

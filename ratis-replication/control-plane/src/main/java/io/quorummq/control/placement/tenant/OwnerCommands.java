@@ -13,7 +13,9 @@ import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.TenantOwnership;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 /**
  * The commands with which shard 0's leader reaches the {@link TenantOwnership} of a data shard. All of them are
@@ -50,6 +53,13 @@ final class OwnerCommands {
     private static final CommandType<RecordRequest, TenantListing> REPAIR = changeOfRecord("tenant-repair");
     private static final CommandType<RecordRequest, TenantListing> RESERVE_NAME = changeOfRecord("tenant-reserve-name");
     private static final CommandType<RecordRequest, TenantListing> RELEASE_NAME = changeOfRecord("tenant-release-name");
+    private static final CommandType<RecordRequest, TenantListing> RESTORE_LEFTOVER =
+            changeOfRecord("tenant-restore-leftover");
+    private static final CommandType<StageRequest, TenantListing> ADVANCE_DELETION =
+            changeAtStage("tenant-advance-deletion");
+    private static final CommandType<StageRequest, TenantListing> DROP_CLOSED = changeAtStage("tenant-drop-closed");
+    private static final CommandType<Empty, StageListing> STAGES = CommandType.reading(
+            "tenant-deletion-stages", Target.DATA_SHARD_LEADER, Empty.class, StageListing.class, ATTEMPT_MAX);
     private static final CommandType<Empty, TenantListing> RECORDS = CommandType.reading(
             "tenant-records", Target.DATA_SHARD_LEADER, Empty.class, TenantListing.class, ATTEMPT_MAX);
 
@@ -69,6 +79,27 @@ final class OwnerCommands {
         }
     }
 
+    /** Adds the number of a {@link DeletionStage} to a {@link RecordRequest}. */
+    record StageRequest(String record, long stage) {}
+
+    /** Holds the numbers of a shard's {@linkplain TenantOwnership#deletionStages stages}, by tenant. */
+    record StageListing(Map<String, Long> stages) {
+        static StageListing of(Map<TenantName, DeletionStage> stages) {
+            return new StageListing(stages.entrySet().stream()
+                    .collect(Collectors.toMap(entry -> entry.getKey().value(), entry -> entry.getValue().number())));
+        }
+
+        Map<TenantName, DeletionStage> byTenant() {
+            return stages.entrySet().stream()
+                    .collect(Collectors.toMap(
+                            entry -> new TenantName(entry.getKey()), entry -> new DeletionStage(entry.getValue())));
+        }
+    }
+
+    private interface StageChange {
+        CompletionStage<Void> apply(TenantOwnership ownership, Tenant tenant, DeletionStage stage);
+    }
+
     OwnerCommands(Shards shards, FeatureLevel level, Scheduler scheduler) {
         this.scheduler = scheduler;
         this.shards = shards;
@@ -78,6 +109,10 @@ final class OwnerCommands {
     private static CommandType<RecordRequest, TenantListing> changeOfRecord(String name) {
         return CommandType.writing(
                 name, Target.DATA_SHARD_LEADER, RecordRequest.class, TenantListing.class, ATTEMPT_MAX);
+    }
+
+    private static CommandType<StageRequest, TenantListing> changeAtStage(String name) {
+        return CommandType.writing(name, Target.DATA_SHARD_LEADER, StageRequest.class, TenantListing.class, ATTEMPT_MAX);
     }
 
     List<CommandHandler<?, ?>> handlers() {
@@ -92,6 +127,12 @@ final class OwnerCommands {
                 CommandHandler.of(RESTORE_PART, this::restoreOwnPart),
                 handler(DROP, TenantOwnership::drop),
                 handler(REQUIRE_EMPTY, TenantOwnership::requireEmpty),
+                stageHandler(ADVANCE_DELETION, TenantOwnership::advanceDeletion),
+                stageHandler(DROP_CLOSED, TenantOwnership::dropClosed),
+                CommandHandler.immediate(
+                        STAGES,
+                        (request, context) -> StageListing.of(tenants(context.leader()).ownership().deletionStages())),
+                handler(RESTORE_LEFTOVER, TenantOwnership::restoreLeftover),
                 handler(MERGE_RANGES, TenantOwnership::mergeRanges),
                 handler(REPAIR, TenantOwnership::repair),
                 handler(RESERVE_NAME, TenantOwnership::reserveName),
@@ -111,6 +152,15 @@ final class OwnerCommands {
                 (request, context) ->
                         respond(change.apply(tenants(context.leader()).ownership(), request.tenant())
                                 .thenApply(done -> TenantListing.of(List.of()))));
+    }
+
+    private CommandHandler<StageRequest, TenantListing> stageHandler(
+            CommandType<StageRequest, TenantListing> type, StageChange change) {
+        return CommandHandler.of(type, (request, context) -> {
+            var tenant = new RecordRequest(request.record()).tenant();
+            return respond(change.apply(tenants(context.leader()).ownership(), tenant, new DeletionStage(request.stage()))
+                    .thenApply(done -> TenantListing.of(List.of())));
+        });
     }
 
     private CompletableFuture<TenantListing> restoreOwnPart(RecordRequest request, CommandContext context) {
@@ -160,6 +210,29 @@ final class OwnerCommands {
         return change(shard, REQUIRE_EMPTY, tenant);
     }
 
+    /** Returns whether all nodes know the commands for deletion stages and leftover parts. */
+    boolean canCloseTenants() {
+        return level.allows(FeatureLevel.TENANT_CLOSING);
+    }
+
+    CompletableFuture<Map<TenantName, DeletionStage>> deletionStages(int shard) {
+        return canCloseTenants()
+                ? retry(shard, Call.of(STAGES)).thenApply(StageListing::byTenant)
+                : CompletableFuture.completedFuture(Map.of());
+    }
+
+    CompletableFuture<?> advanceDeletion(int shard, Tenant tenant, DeletionStage stage) {
+        return call(shard, Call.of(ADVANCE_DELETION, new StageRequest(text(tenant), stage.number())));
+    }
+
+    CompletableFuture<?> dropClosed(int shard, Tenant tenant, DeletionStage stage) {
+        return call(shard, Call.of(DROP_CLOSED, new StageRequest(text(tenant), stage.number())));
+    }
+
+    CompletableFuture<?> restoreLeftover(int shard, Tenant tenant) {
+        return change(shard, RESTORE_LEFTOVER, tenant);
+    }
+
     CompletableFuture<?> restorePart(int shard, Tenant tenant) {
         return change(shard, RESTORE_PART, tenant);
     }
@@ -185,7 +258,11 @@ final class OwnerCommands {
 
     private CompletableFuture<TenantListing> change(
             int shard, CommandType<RecordRequest, TenantListing> type, Tenant tenant) {
-        return call(shard, Call.of(type, new RecordRequest(JsonCodec.text(TenantListing.of(List.of(tenant))))));
+        return call(shard, Call.of(type, new RecordRequest(text(tenant))));
+    }
+
+    private static String text(Tenant tenant) {
+        return JsonCodec.text(TenantListing.of(List.of(tenant)));
     }
 
     CompletableFuture<List<Tenant>> records(int shard) {
@@ -197,6 +274,10 @@ final class OwnerCommands {
     }
 
     private CompletableFuture<TenantListing> call(int shard, Call<TenantListing> request) {
+        return retry(shard, request).thenApply(TenantListing::orThrow);
+    }
+
+    private <T> CompletableFuture<T> retry(int shard, Call<T> request) {
         var deadline = scheduler.nanoTime() + RETRIES_MAX.toNanos();
         return scheduler
                 .retry(() -> shards.execute(shard, request), PAUSE, failure -> scheduler.nanoTime() - deadline < 0)
@@ -205,7 +286,6 @@ final class OwnerCommands {
                             shard,
                             Objects.requireNonNullElse(
                                     FutureFailure.cause(failure).getMessage(), "its leader did not respond"));
-                })
-                .thenApply(TenantListing::orThrow);
+                });
     }
 }

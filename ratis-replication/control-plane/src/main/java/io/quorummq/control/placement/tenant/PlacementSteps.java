@@ -8,6 +8,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -44,8 +45,9 @@ import org.slf4j.LoggerFactory;
  * <p>Each data shard of the default tenant reserves a tenant's name before the creation and releases it after the
  * deletion. A reservation without a tenant is released during the next reconciliation.
  *
- * <p>The home decides the deletion of a tenant that has ranges. Its other shards then drop their parts, at the latest
- * during the next reconciliation. A part that is not empty is never dropped.
+ * <p>A deletion first closes the tenant on all its shards, so that they stay empty. The home then decides it, and the
+ * other shards drop their parts, at the latest during the next reconciliation. A deletion that fails reopens the home
+ * first, which keeps a delayed command from deciding it after all. A part that is not empty is never dropped.
  */
 final class PlacementSteps {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementSteps.class);
@@ -85,10 +87,33 @@ final class PlacementSteps {
         var needsReservation =
                 !tenants.get(TenantName.DEFAULT).requireReadable().shards().equals(Set.of(0));
         await(tenants.create(needsReservation ? withReservedName(placed) : placed));
-        if (settle(tenant.name()).isEmpty()) {
+        if (settleNew(tenant.name()).isEmpty()) {
             throw new IllegalStateException("the owner of the new tenant " + tenant.name()
                     + " remembers the deletion of a later tenant with that name; check the clocks of the nodes");
         }
+    }
+
+    /** Takes back the creation of a tenant whose shard has a leftover part of the same name. */
+    private Optional<Tenant> settleNew(TenantName name) {
+        try {
+            return settle(name);
+        } catch (CmqException rejection) {
+            if (!isBlockedByLeftover(rejection)) {
+                throw rejection;
+            }
+            var shard = tenants.get(name).shard();
+            deleteRecord(name);
+            changeLayout(now -> now.withoutTenant(name));
+            throw CmqError.PARAMETERS_ERROR
+                    .because("tenant", name, "a different name, because shard " + shard
+                            + " still has data of a deleted tenant with this name; run 'quorummq tenant delete " + name + "'")
+                    .withKind(ErrorKind.TENANT_IN_USE);
+        }
+    }
+
+    /** Returns whether a shard has rejected the adoption of a tenant because of the data of an earlier one. */
+    private boolean isBlockedByLeftover(CmqException rejection) {
+        return owners.canCloseTenants() && rejection.details().kind() == ErrorKind.TENANT_IN_USE;
     }
 
     /** Rebuilds a tenant's unreadable records from the layout and its other records, and returns whether it had any. */
@@ -134,10 +159,16 @@ final class PlacementSteps {
     /** Skips the unavailable shards if the record of shard 0 is readable, because no other is needed then. */
     private Map<Integer, Tenant> recordsByShard(TenantName name) {
         var own = tenants.get(name);
-        var known = new TreeMap<>(Map.of(0, own));
+        var known = dataShardRecords(name, !own.isUnreadable());
+        known.put(0, own);
+        return known;
+    }
+
+    private Map<Integer, Tenant> dataShardRecords(TenantName name, boolean skipsUnavailable) {
+        var known = new TreeMap<Integer, Tenant>();
         var listings = IntStream.range(1, layout.current().shardCount())
                 .mapToObj(owners::records)
-                .map(listing -> own.isUnreadable() ? listing : listing.exceptionally(unavailable -> List.of()))
+                .map(listing -> skipsUnavailable ? listing.exceptionally(unavailable -> List.of()) : listing)
                 .toList();
         for (var shard = 1; shard <= listings.size(); shard++) {
             for (var record : await(listings.get(shard - 1))) {
@@ -199,8 +230,11 @@ final class PlacementSteps {
     }
 
     void delete(TenantName name) {
+        if (!tenants.exists(name) && owners.canCloseTenants()) {
+            restoreLeftover(name);
+        }
         tenants.requireDeletable(name);
-        var tenant = settle(name);
+        var tenant = settleOrRestoreLeftover(name);
         if (tenant.isEmpty()) {
             return; // An interrupted deletion has just been finished.
         }
@@ -210,7 +244,9 @@ final class PlacementSteps {
             await(owners.requireEmpty(shard, deleted));
             parts.add(shard);
         });
-        if (deleted.shard() == 0) {
+        if (owners.canCloseTenants() && !parts.isEmpty()) {
+            closeAndDecide(deleted, parts);
+        } else if (deleted.shard() == 0) {
             deleteRecord(name);
         } else {
             await(owners.drop(deleted.shard(), deleted));
@@ -220,6 +256,115 @@ final class PlacementSteps {
             throw new IllegalStateException("tenant " + name + " was kept, because it had a credential for a moment");
         }
         parts.tailSet(deleted.shard(), false).forEach(shard -> cleanUp(name, shard, owners.drop(shard, deleted)));
+    }
+
+    /**
+     * Closes all shards of the tenant, and deletes it on its home. After any failure other than a rejection, the
+     * reconciliation reopens them.
+     *
+     * @param parts the tenant's data shards, to which this adds those that are split off in the meantime
+     */
+    private void closeAndDecide(Tenant tenant, Set<Integer> parts) {
+        var stage = parts.stream()
+                .map(shard -> await(owners.deletionStages(shard)))
+                .map(stages -> stages.getOrDefault(tenant.name(), DeletionStage.NONE))
+                .reduce(ownStageOf(tenant.name()), (one, other) -> one.isAfter(other) ? one : other)
+                .nextAttempt();
+        try {
+            if (tenant.shard() == 0) {
+                advanceDeletion(0, tenant, stage);
+            }
+            forEachDataShard(tenant, shard -> {
+                parts.add(shard);
+                advanceDeletion(shard, tenant, stage);
+            });
+            if (tenant.shard() == 0) {
+                deleteRecord(tenant.name());
+            } else {
+                await(owners.dropClosed(tenant.shard(), tenant, stage));
+            }
+        } catch (CmqException rejection) {
+            reopen(tenant, stage, parts);
+            throw rejection;
+        }
+    }
+
+    private DeletionStage ownStageOf(TenantName name) {
+        return tenants.ownership().deletionStages().getOrDefault(name, DeletionStage.NONE);
+    }
+
+    private void advanceDeletion(int shard, Tenant tenant, DeletionStage stage) {
+        CompletionStage<?> stored = shard == 0
+                ? tenants.ownership().advanceDeletion(tenant, stage)
+                : owners.advanceDeletion(shard, tenant, stage);
+        await(stored);
+    }
+
+    /** Reopens a shard's part of a tenant if an interrupted deletion has left it closed. */
+    void reopenIfClosed(int shard, Tenant theirs, Map<TenantName, DeletionStage> stages) {
+        var stage = stages.getOrDefault(theirs.name(), DeletionStage.NONE);
+        if (stage.isClosed()) {
+            reopen(theirs, stage, Set.of(shard));
+        }
+    }
+
+    void reopenOwnParts() {
+        var stages = tenants.ownership().deletionStages();
+        records().forEach(tenant -> reopenIfClosed(0, tenant, stages));
+    }
+
+    /** Ends an attempt on the home, and then on the given shards unless the home had already deleted the tenant. */
+    private void reopen(Tenant tenant, DeletionStage closed, Set<Integer> parts) {
+        settleSame(tenant).ifPresent(recorded -> advanceDeletion(recorded.shard(), tenant, closed.reopened()));
+        if (settleSame(tenant).isPresent()) {
+            parts.forEach(shard -> advanceDeletion(shard, tenant, closed.reopened()));
+        }
+    }
+
+    private Optional<Tenant> settleSame(Tenant tenant) {
+        return settle(tenant.name()).filter(recorded -> recorded.createdMillis() == tenant.createdMillis());
+    }
+
+    /** Replaces a tenant that a leftover part has always kept from being used with that part. */
+    private Optional<Tenant> settleOrRestoreLeftover(TenantName name) {
+        try {
+            return settle(name);
+        } catch (CmqException rejection) {
+            if (!isBlockedByLeftover(rejection)) {
+                throw rejection;
+            }
+            var unusable = tenants.get(name);
+            restoreLeftover(unusable.shard(), unusable);
+            return settle(name);
+        }
+    }
+
+    /** Restores the first part of a deleted tenant that is not empty. A tenant that still has its home is not deleted. */
+    private void restoreLeftover(TenantName name) {
+        var known = dataShardRecords(name, true);
+        known.values().removeIf(Tenant::isUnreadable);
+        if (known.entrySet().stream().anyMatch(entry -> entry.getValue().shard() == entry.getKey())) {
+            return;
+        }
+        for (var entry : known.entrySet()) {
+            if (entry.getValue().shards().contains(entry.getKey())) {
+                try {
+                    await(owners.requireEmpty(entry.getKey(), entry.getValue()));
+                } catch (CmqException notEmpty) {
+                    restoreLeftover(entry.getKey(), entry.getValue());
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Makes a leftover part a tenant of its own, which takes the place of the given one, so that it can be emptied. */
+    private void restoreLeftover(int shard, Tenant replaced) {
+        var restored = new Tenant(replaced.name(), Map.of(), replaced.createdMillis() + 1, shard);
+        await(owners.restoreLeftover(shard, restored));
+        LOG.warn("Restored tenant {} from the data that its deletion has left on shard {}", restored.name(), shard);
+        settle(restored.name());
+        restoreIfUnrecorded(restored);
     }
 
     /** Waits for a step that follows a deletion. The reconciliation repeats it if it fails. */

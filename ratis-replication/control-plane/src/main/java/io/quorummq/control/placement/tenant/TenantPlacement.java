@@ -17,6 +17,7 @@ import io.quorummq.core.ErrorKind;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.BrokerClosedException;
+import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantDirectory;
 import io.quorummq.core.tenant.TenantDirectory.PartialStatistics;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -201,14 +203,20 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
     private CompletableFuture<?> reconcileAll() {
         return run(steps -> {
                     steps.completeLayout();
+                    steps.reopenOwnParts();
                     steps.records().forEach(tenant -> steps.updatePart(0, tenant));
                 })
                 .thenCompose(completed -> CompletableFuture.allOf(IntStream.range(1, shardCount())
-                        .mapToObj(shard -> owners.records(shard).thenCompose(theirs -> reconcile(shard, theirs)))
+                        .mapToObj(this::reconcile)
                         .toArray(CompletableFuture[]::new)));
     }
 
-    private CompletableFuture<Void> reconcile(int shard, List<Tenant> theirs) {
+    private CompletableFuture<Void> reconcile(int shard) {
+        return owners.deletionStages(shard)
+                .thenCompose(stages -> owners.records(shard).thenCompose(theirs -> reconcile(shard, theirs, stages)));
+    }
+
+    private CompletableFuture<Void> reconcile(int shard, List<Tenant> theirs, Map<TenantName, DeletionStage> stages) {
         return run(steps -> {
             attempt(() -> steps.restoreLostParts(shard, theirs));
             steps.disagreements(shard, theirs).forEach(name -> attempt(() -> steps.settle(name)));
@@ -217,6 +225,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
                     .forEach(tenant -> attempt(() -> steps.restoreIfUnrecorded(tenant)));
             steps.unreserved(shard, theirs).forEach(tenant -> attempt(() -> steps.reserveName(shard, tenant)));
             theirs.forEach(tenant -> attempt(() -> steps.updatePart(shard, tenant)));
+            theirs.forEach(tenant -> attempt(() -> steps.reopenIfClosed(shard, tenant, stages)));
             attempt(() -> steps.releaseUnusedNames(shard, theirs));
         });
     }

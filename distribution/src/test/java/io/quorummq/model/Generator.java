@@ -123,7 +123,8 @@ final class Generator {
         }
         if (round.recreatesTenant()) {
             // The first send is forwarded, and the second is not.
-            scenarios.add(toZoneB(round, Feature.DUPLICATE_ID, any -> any.sender().isJms()));
+            scenarios.add(
+                    toZoneB(round, Feature.DUPLICATE_ID, any -> any.sender().isJms()));
         }
         return scenarios;
     }

@@ -129,14 +129,11 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
     List<Received> receiveAfterOwn(Destination topic, Outgoing own, Outgoing other) throws Exception {
         try (var connection = connect(topic.name().replace('.', '-'))) {
             var session = connection.createSession(true, Session.SESSION_TRANSACTED);
-            var subscriber =
-                    session.createDurableSubscriber(session.createTopic(topic.address()), SUBSCRIPTION, null, true);
+            var subscriber = session.createConsumer(session.createTopic(topic.address()), null, true);
             send(session, topic, own);
             session.commit();
             send(topic, other);
             return receive(session, subscriber, 1, Outcome.ACKNOWLEDGE, PATIENCE);
-        } finally {
-            unsubscribe(topic);
         }
     }
 

@@ -15,9 +15,13 @@ import io.quorummq.control.layout.Layout;
 import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.tenant.DeletionStage;
+import io.quorummq.core.tenant.NameRange;
+import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
@@ -28,6 +32,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
@@ -150,14 +155,22 @@ final class TenantPlacementIT {
 
     @ParameterizedTest
     @CsvSource({"gone, false", "blocked, true"})
-    void repeatedDeletionRestoresALeftoverPartSoThatItCanBeEmptied(String name, boolean hasUnusableSuccessor) {
-        cluster.command("tenant", "create", name, "--shard=2");
-        operate("CreateQueue queueName=m1 tenant=" + name);
-        operate("SendMessage queueName=m1 msgBody=late tenant=" + name);
-        var part = TestRanges.withPrefix(new Tenant(new TenantName(name), Map.of(), 1, 1), "m", 2);
-        TestRanges.store(tenants(2), part);
-        if (!hasUnusableSuccessor) {
-            join(tenants(0).delete(part.name()));
+    void repeatedDeletionRestoresALeftoverPartSoThatItCanBeEmptied(String name, boolean hasUnusableSuccessor)
+            throws IOException {
+        var part = new Tenant(new TenantName(name), Map.of(), 1, 1)
+                .withRanges(NameRanges.NONE.with(NameRange.ofPrefix("m"), 2));
+        // The reconciliation would drop the part while it is still empty.
+        whileLeaderless(0, () -> {
+            join(tenants(2).ownership().restorePart(part));
+            var broker = leader(2).broker().broker();
+            var queue = broker.create(new QueueName(part.name(), "m1"), QueueAttributes.DEFAULT)
+                    .toCompletableFuture()
+                    .join();
+            join(broker.send(queue, List.of(new NewMessage("late", Duration.ZERO))));
+        });
+        if (hasUnusableSuccessor) {
+            join(tenants(0).create(new Tenant(part.name(), Map.of()).onShard(2)));
+        } else {
             assertThatThrownBy(() -> operate("CreateTenant shard=2 tenantName=" + name))
                     .hasMessageContaining("run 'quorummq tenant delete " + name);
             assertThat(tenants(0).exists(part.name())).isFalse();

@@ -275,7 +275,8 @@ public record ArtemisTenants(
         engine.requireReadable(name);
         // A send that ends after this line has been counted by its queue.
         var hasPendingSends = engine.admissions().hasPendingSends(name);
-        var where = engine.owners().hasRanges(name) ? " on shard " + engine.owners().shard() : "";
+        var where =
+                engine.owners().hasRanges(name) ? " on shard " + engine.owners().shard() : "";
         var left = engine.resourcesOf(name);
         // No call deletes an address that is not listed as a topic, such as that of a former wildcard subscription.
         var topics = left.topicsSubscribedOr(address -> TopicName.fromAddress(name, address)

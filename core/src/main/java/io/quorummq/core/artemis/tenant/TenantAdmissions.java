@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -20,6 +22,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
@@ -41,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TenantAdmissions
         implements SendStep, ActiveMQServerAddressPlugin, ActiveMQServerQueuePlugin, ActiveMQServerResourcePlugin {
+    private static final long QUEUE_WAIT_SECONDS_MAX = 5;
+
     private final ActiveMQServer server;
     private final TenantResolver owners;
     private final Set<TenantName> closed = ConcurrentHashMap.newKeySet();
@@ -89,7 +94,15 @@ public final class TenantAdmissions
         synchronized (pending) {
             sends = List.copyOf(pending);
         }
+        new TenantDeadLetterQueues(server, tenant).existing().forEach(TenantAdmissions::awaitArrivals);
         return sends.stream().anyMatch(send -> send.concerns.test(tenant)) || usesOutbox.test(tenant);
+    }
+
+    /** Waits until the queue counts the messages that were confirmed so far, which its own thread adds later. */
+    public static void awaitArrivals(Queue queue) {
+        CompletableFuture.runAsync(() -> {}, queue.getExecutor())
+                .orTimeout(QUEUE_WAIT_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
     }
 
     @Override
@@ -131,7 +144,9 @@ public final class TenantAdmissions
             return;
         }
         var tx = context.getTransaction();
-        if (tx == null || tx.getState() == Transaction.State.COMMITTED || tx.getState() == Transaction.State.ROLLEDBACK) {
+        if (tx == null
+                || tx.getState() == Transaction.State.COMMITTED
+                || tx.getState() == Transaction.State.ROLLEDBACK) {
             server.getStorageManager().afterCompleteOperations(send);
         } else {
             tx.addOperation(send);

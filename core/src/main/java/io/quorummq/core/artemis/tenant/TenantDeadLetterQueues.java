@@ -4,8 +4,11 @@ package io.quorummq.core.artemis.tenant;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
 /** Manages a tenant's own {@code DLQ} and {@code ExpiryQueue}. */
@@ -21,6 +24,12 @@ record TenantDeadLetterQueues(ActiveMQServer server, TenantName tenant) {
     /** Returns true for the name of every tenant's queues, qualified or not, and for few other names. */
     static boolean mayInclude(String name) {
         return name.endsWith(".DLQ") || name.endsWith(".ExpiryQueue");
+    }
+
+    Stream<Queue> existing() {
+        return Stream.of(deadLetterAddress(), expiryAddress())
+                .map(server::locateQueue)
+                .filter(Objects::nonNull);
     }
 
     boolean contains(SimpleString name) {

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an operator's sends during the deletion of a tenant whose names with the prefix "far" are on shard 1. */
 final class TenantAdmissionsTest {
-    private static final Tenant ACME = TestRanges.withPrefix(new Tenant(new TenantName("acme"), Map.of(), 5, 0), "far", 1);
+    private static final Tenant ACME =
+            TestRanges.withPrefix(new Tenant(new TenantName("acme"), Map.of(), 5, 0), "far", 1);
     private static final DeletionStage CLOSED = DeletionStage.NONE.nextAttempt();
 
     @TempDir
@@ -147,7 +148,8 @@ final class TenantAdmissionsTest {
 
     @Test
     void messageForAClosedShardWaitsInItsOutboxAndPreventsTheDeletion() throws Exception {
-        try (var far = TestEngine.inMemory(Files.createDirectory(directory.resolve("far"))).asShard(1)) {
+        try (var far = TestEngine.inMemory(Files.createDirectory(directory.resolve("far")))
+                .asShard(1)) {
             var ownership = far.broker().tenants().orElseThrow().ownership();
             now(ownership.restorePart(ACME));
             now(ownership.advanceDeletion(ACME, CLOSED));
@@ -160,7 +162,10 @@ final class TenantAdmissionsTest {
 
                 @Override
                 public CompletableFuture<byte[]> send(int to, byte[] batch) {
-                    return far.running().outboxes().receive(batch).whenComplete((any, failure) -> attempts.incrementAndGet());
+                    return far.running()
+                            .outboxes()
+                            .receive(batch)
+                            .whenComplete((any, failure) -> attempts.incrementAndGet());
                 }
             });
 

@@ -32,7 +32,8 @@ final class EngineFiles {
     EngineFiles(LeaderFiles files) throws IOException {
         this.files = files;
         read(TENANTS).lines().map(line -> line.split(" ", 2)).forEach(words -> stored.put(words[0], words[1]));
-        stored.putIfAbsent(TenantName.DEFAULT.value(), text(new Tenant(TenantName.DEFAULT, Map.of()), DeletionStage.NONE));
+        stored.putIfAbsent(
+                TenantName.DEFAULT.value(), text(new Tenant(TenantName.DEFAULT, Map.of()), DeletionStage.NONE));
         parse();
         messages = Message.parse(read(Message.FILE));
     }

@@ -95,7 +95,9 @@ record SimulatedOwnership(int shard, EngineFiles files, FutureExecutor control) 
 
     void requireNoMessages(TenantName name) {
         if (files.messages().stream().anyMatch(message -> message.tenant().equals(name))) {
-            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "an empty tenant").withKind(ErrorKind.TENANT_IN_USE);
+            throw CmqError.PARAMETERS_ERROR
+                    .because("tenant", name, "an empty tenant")
+                    .withKind(ErrorKind.TENANT_IN_USE);
         }
     }
 

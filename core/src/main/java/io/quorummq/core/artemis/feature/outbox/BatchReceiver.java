@@ -75,7 +75,9 @@ final class BatchReceiver {
     /** Returns a future that completes when the messages that the receipt lists are durable. */
     CompletableFuture<BatchReceipt> receive(ForwardBatch batch) throws Exception {
         // The messages of a closed tenant stay in their outbox, where they make its deletion fail.
-        if (admissions.isClosed(batch.tenant()) || !owners.of(batch.address()).equals(batch.tenant()) || owners.isForeign(batch.address())) {
+        if (admissions.isClosed(batch.tenant())
+                || !owners.of(batch.address()).equals(batch.tenant())
+                || owners.isForeign(batch.address())) {
             throw new MisroutedException(batch.tenant(), batch.tenant().nameOf(batch.address()), owners.shard());
         }
         var source = sourceOf(batch.source());

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.tenant.TenantAdmissions;
 import io.quorummq.core.memory.ConversionMemory;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -82,13 +83,14 @@ final class Outbox {
         release(0);
     }
 
-    /** Reads the reservations first, because a message is counted by the queue before its reservation ends. */
+    /** Reads the reservations first, because a message reaches the queue before its reservation ends. */
     boolean isInUse() {
         synchronized (this) {
             if (reservations > 0) {
                 return true;
             }
         }
+        TenantAdmissions.awaitArrivals(queue);
         return queue.getMessageCount() > 0;
     }
 

@@ -86,7 +86,9 @@ final class OwnerCommands {
     record StageListing(Map<String, Long> stages) {
         static StageListing of(Map<TenantName, DeletionStage> stages) {
             return new StageListing(stages.entrySet().stream()
-                    .collect(Collectors.toMap(entry -> entry.getKey().value(), entry -> entry.getValue().number())));
+                    .collect(Collectors.toMap(
+                            entry -> entry.getKey().value(),
+                            entry -> entry.getValue().number())));
         }
 
         Map<TenantName, DeletionStage> byTenant() {
@@ -112,7 +114,8 @@ final class OwnerCommands {
     }
 
     private static CommandType<StageRequest, TenantListing> changeAtStage(String name) {
-        return CommandType.writing(name, Target.DATA_SHARD_LEADER, StageRequest.class, TenantListing.class, ATTEMPT_MAX);
+        return CommandType.writing(
+                name, Target.DATA_SHARD_LEADER, StageRequest.class, TenantListing.class, ATTEMPT_MAX);
     }
 
     List<CommandHandler<?, ?>> handlers() {
@@ -131,7 +134,8 @@ final class OwnerCommands {
                 stageHandler(DROP_CLOSED, TenantOwnership::dropClosed),
                 CommandHandler.immediate(
                         STAGES,
-                        (request, context) -> StageListing.of(tenants(context.leader()).ownership().deletionStages())),
+                        (request, context) -> StageListing.of(
+                                tenants(context.leader()).ownership().deletionStages())),
                 handler(RESTORE_LEFTOVER, TenantOwnership::restoreLeftover),
                 handler(MERGE_RANGES, TenantOwnership::mergeRanges),
                 handler(REPAIR, TenantOwnership::repair),
@@ -158,8 +162,9 @@ final class OwnerCommands {
             CommandType<StageRequest, TenantListing> type, StageChange change) {
         return CommandHandler.of(type, (request, context) -> {
             var tenant = new RecordRequest(request.record()).tenant();
-            return respond(change.apply(tenants(context.leader()).ownership(), tenant, new DeletionStage(request.stage()))
-                    .thenApply(done -> TenantListing.of(List.of())));
+            return respond(
+                    change.apply(tenants(context.leader()).ownership(), tenant, new DeletionStage(request.stage()))
+                            .thenApply(done -> TenantListing.of(List.of())));
         });
     }
 

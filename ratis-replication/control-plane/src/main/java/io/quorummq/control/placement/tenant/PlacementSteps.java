@@ -105,8 +105,12 @@ final class PlacementSteps {
             deleteRecord(name);
             changeLayout(now -> now.withoutTenant(name));
             throw CmqError.PARAMETERS_ERROR
-                    .because("tenant", name, "a different name, because shard " + shard
-                            + " still has data of a deleted tenant with this name; run 'quorummq tenant delete " + name + "'")
+                    .because(
+                            "tenant",
+                            name,
+                            "a different name, because shard " + shard
+                                    + " still has data of a deleted tenant with this name; run 'quorummq tenant delete "
+                                    + name + "'")
                     .withKind(ErrorKind.TENANT_IN_USE);
         }
     }

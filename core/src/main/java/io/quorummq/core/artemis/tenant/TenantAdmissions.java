@@ -177,14 +177,23 @@ public final class TenantAdmissions
         }
     }
 
-    /** A loaded transaction does not know the queues of its paged messages. */
+    /** A loaded transaction does not know the queues of its paged messages, but their addresses are still paging. */
     private boolean mayInvolve(Transaction tx, TenantName tenant) {
-        return tx.getProperty(TransactionPropertyIndexes.PAGE_TRANSACTION) != null
+        return (tx.getProperty(TransactionPropertyIndexes.PAGE_TRANSACTION) != null && isPaging(tenant))
                 || tx.getAllOperations().stream()
                         .map(TransactionOperation::getRelatedMessageReferences)
                         .filter(Objects::nonNull)
                         .flatMap(List::stream)
                         .anyMatch(ref -> holderOf(ref.getQueue().getAddress()).equals(tenant));
+    }
+
+    private boolean isPaging(TenantName tenant) {
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> holderOf(binding.getAddress()).equals(tenant))
+                .anyMatch(binding -> binding.getBindable() instanceof Queue queue
+                        && queue.getPagingStore() != null
+                        && queue.getPagingStore().isPaging());
     }
 
     private TenantName holderOf(SimpleString address) {

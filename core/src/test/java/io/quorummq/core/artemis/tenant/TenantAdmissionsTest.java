@@ -32,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an operator's sends during the deletion of a tenant whose names with the prefix "far" are on shard 1. */
@@ -126,8 +127,11 @@ final class TenantAdmissionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"acme.DLQ", "acme.far"})
-    void recoveredTransactionPreventsTheDeletion(String queue) throws Exception {
+    @CsvSource({"acme.DLQ, false", "acme.DLQ, true", "acme.far, false"})
+    void recoveredTransactionPreventsTheDeletion(String queue, boolean isPaged) throws Exception {
+        if (isPaged) {
+            engine.server().locateQueue(queue).getPagingStore().startPaging();
+        }
         var xid = new XidImpl(new byte[] {1}, 1, new byte[] {1});
         try (var connection = engine.xa()) {
             var session = connection.createXASession();

@@ -280,6 +280,25 @@ final class SpreadLoginsTest {
         await().atMost(PATIENCE).ignoreException(InvalidClientIDException.class).untilAsserted(() -> takeClientId(client, HOME, id));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp", "openwire"})
+    void tenantsNoLocalSubscribersGetOnlyTheMessagesOfOthers(String client) throws JMSException {
+        try (var own = factory(client, true).createConnection(ACME.secretId(), ACME.secretKey());
+                var other = connect(client, ACME)) {
+            own.setClientID("no-local-" + client);
+            own.start();
+            var session = own.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var topic = session.createTopic("acme.chat-" + client);
+            var live = session.createConsumer(topic, null, true);
+            var durable = session.createDurableSubscriber(topic, "chat", null, true);
+
+            send(session, topic, "own");
+            send(other.createSession(false, Session.AUTO_ACKNOWLEDGE), topic, "other");
+
+            assertThat(List.of(text(live), text(durable))).containsOnly("other");
+        }
+    }
+
     private static void takeClientId(String client, Credential login, String id) throws JMSException {
         // A failover transport would repeat the rejected connection as a reconnect.
         var factory = client.equals("openwire") ? ClassicClient.at("tcp://127.0.0.1:" + port()) : factory(client, true);

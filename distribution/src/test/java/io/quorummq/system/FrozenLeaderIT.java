@@ -135,7 +135,7 @@ final class FrozenLeaderIT {
                 });
                 var queue = session.createQueue(name);
                 var consumer = timed(protocol + " consumer", () -> session.createConsumer(queue));
-                timed(protocol + " subscriber", () -> session.createDurableSubscriber(session.createTopic("news"), "all")).close();
+                timed(protocol + " subscriber", () -> session.createDurableSubscriber(session.createTopic("news-" + protocol), "all")).close();
                 timed(protocol + " round trip", () -> {
                     session.createProducer(queue).send(session.createMessage());
                     return assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();

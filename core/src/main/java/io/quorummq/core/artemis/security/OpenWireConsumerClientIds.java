@@ -46,10 +46,8 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
         var topics =
                 (String) destination.getClass().getMethod("getPhysicalName").invoke(destination);
         var setter = kind.getMethod("setClientId", String.class);
+        var asSent = security.tenantOf(CredentialSecurityManager.userOf(connection).orElse(null)).nameOf(id);
         if (kind.getMethod("getSubscriptionName").invoke(consumer) instanceof String name) {
-            var tenant = security.tenantOf(
-                    CredentialSecurityManager.userOf(connection).orElse(null));
-            var asSent = tenant.nameOf(id);
             if (kind.getMethod("getClientId").invoke(consumer) == null
                     && (exists(connection, escape(asSent) + "." + escape(name), topics)
                             // Earlier releases stored the subscription under its name alone, and it may hold messages.
@@ -57,8 +55,8 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
                 setter.invoke(consumer, asSent);
             }
         } else if (!topics.startsWith(OpenWire.ADVISORY_PREFIX)) {
-            // Messages carry the ID with the tenant's prefix, and advisories carry the connection ID instead.
-            setter.invoke(consumer, id);
+            // Advisories carry the connection ID instead.
+            setter.invoke(consumer, asSent);
         }
     }
 

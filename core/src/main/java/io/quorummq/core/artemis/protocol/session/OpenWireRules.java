@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import org.apache.activemq.artemis.reader.MessageUtil;
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
 import io.quorummq.core.artemis.message.OpenWireMessageSize;
@@ -110,6 +111,11 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
     @Override
     public void beforeSend(Message message) {
         OpenWireMessageSize.restore(message);
+        // The no-local filter of a durable subscription has the client ID without the tenant's prefix.
+        var id = names.tenant().isDefault() ? null : connection.getClientID();
+        if (id != null && id.equals(message.getStringProperty(MessageUtil.CONNECTION_ID_PROPERTY_NAME))) {
+            message.putStringProperty(MessageUtil.CONNECTION_ID_PROPERTY_NAME, names.tenant().nameOf(id));
+        }
     }
 
     /** Artemis also creates the temporary queue to which a client replies. The client's own begin with its connection id. */

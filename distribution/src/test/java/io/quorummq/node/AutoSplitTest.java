@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.quorummq.testing.LongGroup;
 import static io.quorummq.cli.ShardedCluster.OPERATOR;
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.nio.file.Path;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class AutoSplitTest {
     /** The split moves the second half of the names, although one login consumes queues of both halves. */
@@ -65,7 +65,8 @@ final class AutoSplitTest {
     @LongGroup.Shards
     @ParameterizedTest
     @CsvSource({"true, spread=0 was set", "false, allow splits inside it"})
-    void tenantIsNotSpreadAgainstTheOperatorsChoice(boolean spreads, String reason, @TempDir Path directory) throws Exception {
+    void tenantIsNotSpreadAgainstTheOperatorsChoice(boolean spreads, String reason, @TempDir Path directory)
+            throws Exception {
         try (var cluster = new ShardedCluster(directory, 1, 1)) {
             new BrokerXmlEditor(cluster.home("n1").directory())
                     .replace(

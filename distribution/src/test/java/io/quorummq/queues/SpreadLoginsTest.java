@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
-import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
-import jakarta.jms.InvalidClientIDException;
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
 import static io.quorummq.queues.StompTestClient.ackHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +16,7 @@ import io.quorummq.openwire.ClassicClient;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
+import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.MessageConsumer;
@@ -38,6 +37,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQSession;
+import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
@@ -115,9 +115,8 @@ final class SpreadLoginsTest {
                 new ActiveMQConnectionFactory("tcp://" + endpoint + "?reconnectAttempts=-1&retryInterval=100"
                         + (prefetches ? "" : "&consumerWindowSize=0"));
             case "openwire" ->
-                ClassicClient.at(
-                        "failover:(tcp://" + endpoint + ")?maxReconnectDelay=200"
-                                + (prefetches ? "" : "&jms.prefetchPolicy.all=0"));
+                ClassicClient.at("failover:(tcp://" + endpoint + ")?maxReconnectDelay=200"
+                        + (prefetches ? "" : "&jms.prefetchPolicy.all=0"));
             default -> new JmsConnectionFactory("amqp://" + endpoint + (prefetches ? "" : "?jms.prefetchPolicy.all=0"));
         };
     }
@@ -277,7 +276,9 @@ final class SpreadLoginsTest {
                             .isInstanceOf(InvalidClientIDException.class));
             takeClientId(client, ACME, id);
         }
-        await().atMost(PATIENCE).ignoreException(InvalidClientIDException.class).untilAsserted(() -> takeClientId(client, HOME, id));
+        await().atMost(PATIENCE)
+                .ignoreException(InvalidClientIDException.class)
+                .untilAsserted(() -> takeClientId(client, HOME, id));
     }
 
     @ParameterizedTest
@@ -331,8 +332,8 @@ final class SpreadLoginsTest {
         try (var connection = connect(client, HOME)) {
             var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThatThrownBy(
-                                    () -> send(session, session.createQueue("orders-small-" + client), "x".repeat(2000)))
+                    .untilAsserted(() -> assertThatThrownBy(() ->
+                                    send(session, session.createQueue("orders-small-" + client), "x".repeat(2000)))
                             .hasMessageContaining("exceed maximum message size"));
         }
     }

@@ -1,41 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import io.quorummq.core.tenant.NameRange;
-import io.quorummq.localcluster.BrokerXmlEditor;
+import static io.quorummq.system.TestCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static io.quorummq.system.TestCluster.PATIENCE;
+
+import io.quorummq.config.Port;
+import io.quorummq.core.tenant.NameRange;
+import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
+import io.quorummq.openwire.ClassicClient;
+import io.quorummq.queues.StompTestClient;
 import io.quorummq.testing.LongGroup;
-import io.quorummq.config.Port;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.io.IOException;
-import java.time.Duration;
-import jakarta.jms.Connection;
-import jakarta.jms.JMSException;
-import jakarta.jms.Session;
-import org.apache.qpid.jms.JmsConnectionFactory;
-import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
-import io.quorummq.openwire.ClassicClient;
-import io.quorummq.queues.StompTestClient;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.TreeMap;
 
 /** Freezes the leader of one shard while clients keep asking for it, and times the calls of the clients that do not use it. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -77,8 +77,16 @@ final class FrozenLeaderIT {
             cluster.shards().transfer(shard, owner);
             measure(owner);
         });
-        LOG.info("The longest calls in milliseconds: {}", new TreeMap<>(longest).entrySet().stream().map(call -> call.getKey() + " " + call.getValue().toMillis()).toList());
-        assertThat(longest).isNotEmpty().allSatisfy((call, time) -> assertThat(time).as(call).isLessThan(CALL_MAX));
+        LOG.info(
+                "The longest calls in milliseconds: {}",
+                new TreeMap<>(longest)
+                        .entrySet().stream()
+                                .map(call ->
+                                        call.getKey() + " " + call.getValue().toMillis())
+                                .toList());
+        assertThat(longest)
+                .isNotEmpty()
+                .allSatisfy((call, time) -> assertThat(time).as(call).isLessThan(CALL_MAX));
     }
 
     private void measure(LocalNode owner) throws Exception {
@@ -86,7 +94,9 @@ final class FrozenLeaderIT {
         try {
             var unrelated = new ArrayList<Future<?>>();
             PROTOCOLS.forEach(protocol -> unrelated.add(threads.submit(() -> useOwnShard(protocol))));
-            await().atMost(PATIENCE).until(() -> rounds.get() >= WARM_UP_ROUNDS || unrelated.stream().anyMatch(Future::isDone));
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            rounds.get() >= WARM_UP_ROUNDS || unrelated.stream().anyMatch(Future::isDone));
             useFrozenShard(true);
             owner.pause();
             isFrozen.set(true);
@@ -108,19 +118,25 @@ final class FrozenLeaderIT {
 
     /** The client waits for the shard's next leader, or is disconnected and then tries again. */
     private boolean useFrozenShard(boolean isAmqp) {
-        await().pollInSameThread().pollDelay(Duration.ZERO).atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
-            if (isAmqp) {
-                try (var connection = connect("amqp")) {
-                    var session = connection.createSession();
-                    session.createConsumer(session.createTopic("far-news")).close();
-                }
-            } else {
-                try (var stomp = new StompTestClient(home.socketAddress(Port.CORE).getPort())) {
-                    stomp.connect(cluster.access().credential(), "1.2", "");
-                    stomp.confirm("SUBSCRIBE id:1 destination:/queue/far");
-                }
-            }
-        });
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    if (isAmqp) {
+                        try (var connection = connect("amqp")) {
+                            var session = connection.createSession();
+                            session.createConsumer(session.createTopic("far-news"))
+                                    .close();
+                        }
+                    } else {
+                        try (var stomp = new StompTestClient(
+                                home.socketAddress(Port.CORE).getPort())) {
+                            stomp.connect(cluster.access().credential(), "1.2", "");
+                            stomp.confirm("SUBSCRIBE id:1 destination:/queue/far");
+                        }
+                    }
+                });
         return true;
     }
 
@@ -135,7 +151,10 @@ final class FrozenLeaderIT {
                 });
                 var queue = session.createQueue(name);
                 var consumer = timed(protocol + " consumer", () -> session.createConsumer(queue));
-                timed(protocol + " subscriber", () -> session.createDurableSubscriber(session.createTopic("news-" + protocol), "all")).close();
+                timed(
+                                protocol + " subscriber",
+                                () -> session.createDurableSubscriber(session.createTopic("news-" + protocol), "all"))
+                        .close();
                 timed(protocol + " round trip", () -> {
                     session.createProducer(queue).send(session.createMessage());
                     return assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();
@@ -153,7 +172,10 @@ final class FrozenLeaderIT {
         var begun = System.nanoTime();
         var result = work.call();
         if (isFrozen.get()) {
-            longest.merge(call, Duration.ofNanos(System.nanoTime() - begun), (one, other) -> one.compareTo(other) > 0 ? one : other);
+            longest.merge(
+                    call,
+                    Duration.ofNanos(System.nanoTime() - begun),
+                    (one, other) -> one.compareTo(other) > 0 ? one : other);
         }
         return result;
     }

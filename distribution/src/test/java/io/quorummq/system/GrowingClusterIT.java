@@ -1,30 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
+import static io.quorummq.system.TestCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static io.quorummq.system.TestCluster.PATIENCE;
+
+import io.quorummq.config.Port;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.testing.LongGroup;
-import io.quorummq.config.Port;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.io.IOException;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.HashSet;
-import java.util.regex.Pattern;
 
 /** Lets a new cluster grow from three nodes to five and shrink again, while applications that know nothing of shards use it. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -61,7 +61,9 @@ final class GrowingClusterIT {
                 awaitProgress("On one shard");
                 growAndShrink();
                 for (var ring : rings) {
-                    assertThat(ring.finish()).as(ring.describe("At the end")).containsExactlyInAnyOrderElementsOf(SpringRingProcess.NUMBERS);
+                    assertThat(ring.finish())
+                            .as(ring.describe("At the end"))
+                            .containsExactlyInAnyOrderElementsOf(SpringRingProcess.NUMBERS);
                 }
                 verify(stream);
             } finally {
@@ -80,15 +82,20 @@ final class GrowingClusterIT {
         }
         addQueuesUntil(3, "2");
         cluster.placement().awaitSettled(cluster.nodes());
-        assertThat(cluster.nodes()).allMatch(node -> Stream.of(1, 2).anyMatch(shard -> Files.exists(node.replicaDirectory(shard))));
-        await().atMost(PATIENCE).until(() -> cluster.nodes().stream().filter(this::leadsAShard).count() >= 3);
+        assertThat(cluster.nodes())
+                .allMatch(node -> Stream.of(1, 2).anyMatch(shard -> Files.exists(node.replicaDirectory(shard))));
+        await().atMost(PATIENCE)
+                .until(() -> cluster.nodes().stream().filter(this::leadsAShard).count() >= 3);
         assertThat(shardsOf("billing.local", "orders.local", "shipping.local")).hasSizeGreaterThan(1);
         awaitProgress("On five nodes");
         for (var node : added) {
             cluster.placement().drain(node);
             await().atMost(PATIENCE.multipliedBy(2))
                     .pollInterval(Duration.ofSeconds(3))
-                    .until(() -> cluster.nodes().get(0).command("cluster", "remove", node.label()).isSuccess());
+                    .until(() -> cluster.nodes()
+                            .get(0)
+                            .command("cluster", "remove", node.label())
+                            .isSuccess());
             node.stop();
             cluster.killForGood(node);
             awaitProgress("Without " + node.label());
@@ -102,7 +109,9 @@ final class GrowingClusterIT {
 
     /** Adds idle queues all over the alphabet, as many as one shard may have. */
     private void addQueuesUntil(int shards, String suffix) throws Exception {
-        create(Stream.iterate(0, n -> n + 1).limit(SPLIT_QUEUES).map(n -> (char) ('a' + n % 26) + "-idle-" + n + "-" + suffix));
+        create(Stream.iterate(0, n -> n + 1)
+                .limit(SPLIT_QUEUES)
+                .map(n -> (char) ('a' + n % 26) + "-idle-" + n + "-" + suffix));
         await().atMost(PATIENCE.multipliedBy(3))
                 .pollInterval(Duration.ofSeconds(3))
                 .ignoreExceptions()
@@ -122,22 +131,30 @@ final class GrowingClusterIT {
 
     private void create(Stream<String> queues) {
         try (var cmq = cluster.cmq(cluster.nodes().get(0))) {
-            queues.forEach(queue -> await().atMost(PATIENCE).pollDelay(Duration.ZERO).ignoreExceptions().until(() -> {
-                // A split may interrupt the request after it has had its effect.
-                cmq.createQueue(queue, Map.of("visibilityTimeout", "5")).exceptionally(interrupted -> null).join();
-                return cmq.callAndWait("GetQueueAttributes", Map.of("queueName", queue)) != null;
-            }));
+            queues.forEach(queue -> await().atMost(PATIENCE)
+                    .pollDelay(Duration.ZERO)
+                    .ignoreExceptions()
+                    .until(() -> {
+                        // A split may interrupt the request after it has had its effect.
+                        cmq.createQueue(queue, Map.of("visibilityTimeout", "5"))
+                                .exceptionally(interrupted -> null)
+                                .join();
+                        return cmq.callAndWait("GetQueueAttributes", Map.of("queueName", queue)) != null;
+                    }));
         }
     }
 
     private List<Long> shardsOf(String... queues) {
         try (var cmq = cluster.cmq(cluster.nodes().get(0))) {
-            return await().atMost(PATIENCE).ignoreExceptions().until(
-                    () -> Stream.of(queues)
-                            .map(queue -> cmq.callAndWait("GetQueueAttributes", Map.of("queueName", queue)).number("shard"))
-                            .distinct()
-                            .toList(),
-                    any -> true);
+            return await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(
+                            () -> Stream.of(queues)
+                                    .map(queue -> cmq.callAndWait("GetQueueAttributes", Map.of("queueName", queue))
+                                            .number("shard"))
+                                    .distinct()
+                                    .toList(),
+                            any -> true);
         }
     }
 
@@ -160,7 +177,8 @@ final class GrowingClusterIT {
     /** Returns the words of the SDK application's complete lines that begin with a word. */
     private List<List<String>> printed(String word) throws IOException {
         var text = Files.readString(directory.resolve("sdk.out"));
-        return text.substring(0, text.lastIndexOf('\n') + 1).lines()
+        return text.substring(0, text.lastIndexOf('\n') + 1)
+                .lines()
                 .map(line -> List.of(line.split(" ", -1)))
                 .filter(words -> words.get(0).equals(word))
                 .toList();
@@ -169,8 +187,11 @@ final class GrowingClusterIT {
     private void awaitProgress(String step) throws IOException {
         var before = printed("received").size();
         SpringRingProcess.awaitProgress(rings, step);
-        await(step).atMost(PATIENCE).untilAsserted(() -> assertThat(printed("received").stream().skip(before).map(words -> words.get(3)))
-                .containsAll(CMQ_QUEUES));
+        await(step)
+                .atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                printed("received").stream().skip(before).map(words -> words.get(3)))
+                        .containsAll(CMQ_QUEUES));
     }
 
     /** A message may be received twice after a failover, but a second copy would have another ID. */
@@ -179,11 +200,17 @@ final class GrowingClusterIT {
         stream.getOutputStream().flush();
         await().atMost(PATIENCE).until(() -> !printed("finished").isEmpty());
         var sent = printed("sent").stream().map(words -> words.get(1)).toList();
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(new HashSet<>(printed("received").stream().map(words -> words.get(1)).toList()))
-                .containsAll(sent));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(new HashSet<>(printed("received").stream()
+                                .map(words -> words.get(1))
+                                .toList()))
+                        .containsAll(sent));
         var ids = printed("received").stream()
-                .collect(Collectors.groupingBy(words -> words.get(1), Collectors.mapping(words -> words.get(2), Collectors.toSet())));
-        assertThat(ids).allSatisfy((number, copies) -> assertThat(copies).as("the IDs of number " + number).hasSize(1));
+                .collect(Collectors.groupingBy(
+                        words -> words.get(1), Collectors.mapping(words -> words.get(2), Collectors.toSet())));
+        assertThat(ids)
+                .allSatisfy((number, copies) ->
+                        assertThat(copies).as("the IDs of number " + number).hasSize(1));
         LOG.info(
                 "The SDK has sent {} messages; {} sends were rejected, and {} calls failed",
                 sent.size(),

@@ -5,9 +5,9 @@ import static io.quorummq.system.TestCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.LocalCluster;
-import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -17,13 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +40,9 @@ final class SpringRingProcess implements AutoCloseable {
     private final Path output;
     private final Process process;
 
-    SpringRingProcess(String name, ExternalClientProgram spring, LocalCluster cluster, Path directory, String... properties) throws IOException, JMSException {
+    SpringRingProcess(
+            String name, ExternalClientProgram spring, LocalCluster cluster, Path directory, String... properties)
+            throws IOException, JMSException {
         this.name = name;
         this.cluster = cluster;
         this.output = directory.resolve(name + ".out");

@@ -2,9 +2,9 @@
 package io.quorummq.replication;
 
 import io.quorummq.core.FeatureLevel;
-import java.util.Optional;
 import io.quorummq.core.PluginProperties;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The thresholds of automatic shard splits.
@@ -18,7 +18,14 @@ import java.time.Duration;
  * @param bytes the size of the stored messages at which a shard is split; zero turns splits by size off
  */
 public record AutoSplitSettings(
-        int queues, Duration busyTime, int busyPercent, int idlePercent, Duration pause, Duration checkPeriod, Optional<Boolean> spreads, long bytes) {
+        int queues,
+        Duration busyTime,
+        int busyPercent,
+        int idlePercent,
+        Duration pause,
+        Duration checkPeriod,
+        Optional<Boolean> spreads,
+        long bytes) {
     static AutoSplitSettings of(PluginProperties read) {
         return new AutoSplitSettings(
                 read.integer("split-queues", 10_000, 0, 1_000_000),
@@ -33,6 +40,7 @@ public record AutoSplitSettings(
 
     /** Returns whether a cluster spreads its tenants and splits shards by size. An upgraded one must be told to. */
     public boolean growsByItself(FeatureLevel level) {
-        return level.allows(FeatureLevel.AUTOMATIC_SPREAD) && spreads.orElseGet(() -> level.beganAt(FeatureLevel.AUTOMATIC_SPREAD));
+        return level.allows(FeatureLevel.AUTOMATIC_SPREAD)
+                && spreads.orElseGet(() -> level.beganAt(FeatureLevel.AUTOMATIC_SPREAD));
     }
 }

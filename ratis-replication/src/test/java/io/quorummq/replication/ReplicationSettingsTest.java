@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.ConfigurationException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ReplicationSettingsTest {
@@ -39,7 +39,14 @@ final class ReplicationSettingsTest {
         assertThat(settings.copyDiskPercentMax()).isEqualTo(80);
         assertThat(settings.autoSplit())
                 .isEqualTo(new AutoSplitSettings(
-                        10_000, Duration.ofMinutes(10), 80, 50, Duration.ofMinutes(5), Duration.ofSeconds(30), Optional.empty(), 100L << 30));
+                        10_000,
+                        Duration.ofMinutes(10),
+                        80,
+                        50,
+                        Duration.ofMinutes(5),
+                        Duration.ofSeconds(30),
+                        Optional.empty(),
+                        100L << 30));
     }
 
     @Test

@@ -22,7 +22,8 @@ public final class SetTenantAttributes implements Action {
         var spread = params.within("spread", 0, 1);
         var changed = spread.isEmpty()
                 ? tenants.limit(name, limits)
-                : (spread.getAsLong() == 1 ? tenants.spread(name, true) : tenants.forbidSpreading(name)).thenCompose(done -> tenants.limit(name, limits));
+                : (spread.getAsLong() == 1 ? tenants.spread(name, true) : tenants.forbidSpreading(name))
+                        .thenCompose(done -> tenants.limit(name, limits));
         return changed.thenApply(done -> Reply.done());
     }
 

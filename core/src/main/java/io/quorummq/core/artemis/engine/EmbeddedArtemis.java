@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.tenant.SpreadObstacles;
-import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
-import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.AcceptorChecks;
@@ -40,6 +37,8 @@ import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
+import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
+import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
 import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.CatalogLists;
@@ -80,6 +79,7 @@ import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.storage.message.BodySizeLimit;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
+import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.limit.ResourceLimit;
@@ -196,7 +196,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         context.level(),
                         () -> remote().isEnabled()),
                 spreadObstacles,
-                new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock(), server.answers(), spreadObstacles),
+                new SplitCheck(
+                        server,
+                        security.owners(),
+                        server.owners(),
+                        accounts,
+                        context.clock(),
+                        server.answers(),
+                        spreadObstacles),
                 new LoadSampler(server, security.owners(), accounts, queues.deferred(), System::nanoTime),
                 creationTimes,
                 lists,

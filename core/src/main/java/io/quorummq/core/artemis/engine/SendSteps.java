@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.split.LoadSampler;
-import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
@@ -26,7 +24,9 @@ import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
+import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
+import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.tenant.TenantAdmissions;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import java.util.EnumMap;

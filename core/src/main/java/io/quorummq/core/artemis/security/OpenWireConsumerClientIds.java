@@ -46,7 +46,9 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
         var topics =
                 (String) destination.getClass().getMethod("getPhysicalName").invoke(destination);
         var setter = kind.getMethod("setClientId", String.class);
-        var asSent = security.tenantOf(CredentialSecurityManager.userOf(connection).orElse(null)).nameOf(id);
+        var asSent = security.tenantOf(
+                        CredentialSecurityManager.userOf(connection).orElse(null))
+                .nameOf(id);
         if (kind.getMethod("getSubscriptionName").invoke(consumer) instanceof String name) {
             if (kind.getMethod("getClientId").invoke(consumer) == null
                     && (exists(connection, escape(asSent) + "." + escape(name), topics)

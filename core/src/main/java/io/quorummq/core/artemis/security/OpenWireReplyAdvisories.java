@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.lang.reflect.Array;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,8 +97,11 @@ public final class OpenWireReplyAdvisories {
         }
     }
 
-    private boolean isAnnouncedByArtemis(Object address, RemotingConnection connection) throws ReflectiveOperationException {
-        return CredentialSecurityManager.userOf(connection).filter(this::lacksAdvisories).isEmpty()
+    private boolean isAnnouncedByArtemis(Object address, RemotingConnection connection)
+            throws ReflectiveOperationException {
+        return CredentialSecurityManager.userOf(connection)
+                        .filter(this::lacksAdvisories)
+                        .isEmpty()
                 && server.getAddressInfo(SimpleString.of((String) get(address, "PhysicalName"))) != null;
     }
 

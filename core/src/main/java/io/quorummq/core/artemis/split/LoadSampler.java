@@ -1,37 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
-import io.quorummq.core.tenant.ConsumerLogins.Group;
-import io.quorummq.core.tenant.TenantName;
-import io.quorummq.core.credential.Credentials;
-import io.quorummq.core.artemis.tenant.ConsumerTracker;
-import io.quorummq.core.artemis.tenant.MatchedNames;
-import io.quorummq.core.artemis.security.DelegatedLogin;
-import io.quorummq.core.artemis.extension.SendStep;
-import org.apache.activemq.artemis.utils.CompositeAddress;
-import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
-import org.apache.activemq.artemis.core.server.ServerConsumer;
-import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.api.core.Message;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.TreeMap;
-import java.util.Objects;
-import java.util.Set;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.security.DelegatedLogin;
+import io.quorummq.core.artemis.tenant.ConsumerTracker;
+import io.quorummq.core.artemis.tenant.MatchedNames;
 import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.ConsumerLogins.Group;
+import io.quorummq.core.tenant.TenantName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures message rates from the counters that the queues keep anyway. To learn which logins cause them, it looks at the consumers
@@ -62,7 +62,11 @@ public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerCo
     private record Use(String login, SimpleString address) {}
 
     public LoadSampler(
-            ActiveMQServer server, TenantResolver tenants, Credentials credentials, DeferredQueues deferred, LongSupplier nanoTicker) {
+            ActiveMQServer server,
+            TenantResolver tenants,
+            Credentials credentials,
+            DeferredQueues deferred,
+            LongSupplier nanoTicker) {
         this.credentials = credentials;
         this.deferred = deferred;
         this.server = server;
@@ -86,7 +90,9 @@ public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerCo
                 newRates.put(address, added / seconds);
             }
         });
-        server.getSessions().forEach(session -> session.getServerConsumers().forEach(consumer -> note(session, consumer.getQueueAddress())));
+        server.getSessions()
+                .forEach(session ->
+                        session.getServerConsumers().forEach(consumer -> note(session, consumer.getQueueAddress())));
         sampledUses = Objects.requireNonNullElse(uses, Set.of());
         uses = ConcurrentHashMap.newKeySet();
         counts = newCounts;
@@ -131,18 +137,27 @@ public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerCo
                         && isMovable(use.address().toString())
                         && tenants.of(use.address().toString()).equals(tenant))
                 .toList();
-        var rate = busy.stream().map(Use::address).distinct().mapToDouble(address -> rates.getOrDefault(address, 0.0)).sum();
+        var rate = busy.stream()
+                .map(Use::address)
+                .distinct()
+                .mapToDouble(address -> rates.getOrDefault(address, 0.0))
+                .sum();
         if (rate < CONNECTED_RATE_MIN) {
             return List.of();
         }
-        return busy.stream().collect(Collectors.groupingBy(Use::login, TreeMap::new, Collectors.toList())).entrySet().stream()
+        return busy.stream()
+                .collect(Collectors.groupingBy(Use::login, TreeMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
                 .map(login -> groupOf(tenant, login.getKey(), login.getValue()))
                 .toList();
     }
 
     private Group groupOf(TenantName tenant, String login, List<Use> used) {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
-        var matched = used.stream().map(use -> MatchedNames.of(tenant, use.address().toString(), wildcards)).toList();
+        var matched = used.stream()
+                .map(use -> MatchedNames.of(tenant, use.address().toString(), wildcards))
+                .toList();
         return new Group(
                 login,
                 credentials.find(login).flatMap(known -> ConsumerTracker.nearOf(known, tenant)),
@@ -182,7 +197,11 @@ public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerCo
                     var tenant = tenants.of(address.toString());
                     var name = TenantResolver.relativeName(tenant, address.toString());
                     return new NameLoad(
-                            tenant, name, bindings.getOrDefault(address, 1L), rates.getOrDefault(address, 0.0), sizes.getOrDefault(address, 0L));
+                            tenant,
+                            name,
+                            bindings.getOrDefault(address, 1L),
+                            rates.getOrDefault(address, 0.0),
+                            sizes.getOrDefault(address, 0L));
                 })
                 .toList();
     }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
-import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
@@ -9,6 +8,7 @@ import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.MatchedNames;
+import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.NameRange;
@@ -230,7 +230,10 @@ public final class SplitCheck implements SendStep.Provider {
     private Optional<String> spreadObstacle(TenantName tenant, boolean isAutomatic) {
         var command = "'quorummq tenant set " + tenant + " spread=1'";
         return isAutomatic
-                ? spreadObstacles.of(tenant).map(reason -> "the tenant is not spread, because " + reason + "; spread it anyway with " + command)
+                ? spreadObstacles
+                        .of(tenant)
+                        .map(reason ->
+                                "the tenant is not spread, because " + reason + "; spread it anyway with " + command)
                 : Optional.of("tenant " + tenant + " does not allow splits of its names; run " + command + " first");
     }
 

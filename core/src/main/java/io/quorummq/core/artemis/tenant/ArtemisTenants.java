@@ -218,10 +218,11 @@ public record ArtemisTenants(
 
     @Override
     public CompletionStage<Void> forbidSpreading(TenantName name) {
-        return spread(name, false).thenCompose(stored -> control.call(() -> {
-            spreadObstacles.forbid(atHome(name));
-            return null;
-        }));
+        return spread(name, false)
+                .thenCompose(stored -> control.call(() -> {
+                    spreadObstacles.forbid(atHome(name));
+                    return null;
+                }));
     }
 
     /** Returns the record of a tenant whose home is this shard. */

@@ -1,16 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.tenant;
 
-import java.util.stream.Collectors;
-import java.util.Objects;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
+import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -20,20 +32,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.jspecify.annotations.Nullable;
-import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.tenant.TenantName;
-import io.quorummq.core.tenant.Tenant;
-import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.FutureExecutor;
-import io.quorummq.core.credential.Credentials;
-import io.quorummq.core.credential.Credential;
-import io.quorummq.core.artemis.extension.EnginePart;
-import io.quorummq.core.artemis.extension.SendStep;
-import io.quorummq.core.artemis.extension.KeyValueRecords;
-import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
-import io.quorummq.core.artemis.extension.UnreadableItems;
 
 /**
  * Remembers what a tenant's applications do that works only on one shard, so that no automatic split spreads such a tenant. An
@@ -65,7 +64,8 @@ public final class SpreadObstacles
         LARGE_MESSAGE("it has had a message that is too large to pass between shards"),
         MANAGEMENT("its clients send management requests, which reach only one shard"),
         EVENTS("its clients consume notifications or advisories, which cover only one shard"),
-        GENERATED_NAME("it has had a durable queue with a UUID as its name, which other shards take for a temporary one");
+        GENERATED_NAME(
+                "it has had a durable queue with a UUID as its name, which other shards take for a temporary one");
 
         private final String text;
 
@@ -124,7 +124,8 @@ public final class SpreadObstacles
     public void afterCreateConsumer(ServerConsumer consumer) {
         var address = consumer.getQueueAddress();
         var isOfEvents = address.equals(server.getConfiguration().getManagementNotificationAddress())
-                || (address.toString().startsWith(ADVISORIES) && !address.toString().startsWith(ADVISORIES + "Temp"));
+                || (address.toString().startsWith(ADVISORIES)
+                        && !address.toString().startsWith(ADVISORIES + "Temp"));
         var session = isOfEvents ? server.getSessionByID(consumer.getSessionID()) : null;
         if (session != null) {
             note(tenantOf(session), Kind.EVENTS);
@@ -133,7 +134,9 @@ public final class SpreadObstacles
 
     @Override
     public void afterCreateQueue(Queue queue) {
-        if (queue.isDurable() && !queue.isTemporary() && TenantResolver.isGeneratedName(queue.getAddress().toString())) {
+        if (queue.isDurable()
+                && !queue.isTemporary()
+                && TenantResolver.isGeneratedName(queue.getAddress().toString())) {
             note(TenantName.DEFAULT, Kind.GENERATED_NAME);
         }
     }
@@ -156,7 +159,8 @@ public final class SpreadObstacles
         if (last == null || now - last >= REFRESH_PERIOD.toMillis()) {
             seenMillis.put(key.get(), now);
             BackgroundTasks.logFailure(
-                    executor.call(() -> writer != null && store(key.get(), now)), "recording what keeps tenant " + name + " on one shard");
+                    executor.call(() -> writer != null && store(key.get(), now)),
+                    "recording what keeps tenant " + name + " on one shard");
         }
     }
 
@@ -205,14 +209,16 @@ public final class SpreadObstacles
         if (executor == null) {
             return;
         }
-        BackgroundTasks.logFailure(executor.call(this::deleteObsolete), "forgetting what has kept tenants on one shard");
+        BackgroundTasks.logFailure(
+                executor.call(this::deleteObsolete), "forgetting what has kept tenants on one shard");
     }
 
     private boolean deleteObsolete() throws Exception {
         var current = tenants.usages().values().stream()
                 .flatMap(usage -> Arrays.stream(Kind.values()).map(kind -> keyOf(usage.tenant(), kind)))
                 .collect(Collectors.toSet());
-        var areReadable = tenants.usages().values().stream().noneMatch(usage -> usage.tenant().isUnreadable());
+        var areReadable = tenants.usages().values().stream()
+                .noneMatch(usage -> usage.tenant().isUnreadable());
         for (var entry : seenMillis.entrySet()) {
             // A tenant whose record is unreadable has no creation time.
             var isDeleted = !current.contains(entry.getKey()) && areReadable;

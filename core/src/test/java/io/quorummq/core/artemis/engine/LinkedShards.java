@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import java.time.Duration;
 import io.quorummq.core.artemis.feature.outbox.ShardTransport;
 import io.quorummq.core.artemis.tenant.TestRanges;
 import io.quorummq.core.tenant.Tenant;
@@ -9,6 +8,7 @@ import io.quorummq.core.tenant.TenantName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.split;
 
-import static org.assertj.core.api.Assertions.tuple;
-import io.quorummq.core.tenant.ConsumerLogins.Group;
-import io.quorummq.core.artemis.engine.ForwardingShards;
-import jakarta.jms.Session;
-import java.util.Set;
-import java.util.List;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.tenant.ConsumerLogins.Group;
 import io.quorummq.core.tenant.TenantName;
+import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,11 @@ final class LoadSamplerTest {
             var nanos = new AtomicLong();
             var server = engine.server();
             var sampler = new LoadSampler(
-                    server, new TenantResolver(0, server.getConfiguration()), id -> Optional.empty(), engine.deferredQueues(), nanos::get);
+                    server,
+                    new TenantResolver(0, server.getConfiguration()),
+                    id -> Optional.empty(),
+                    engine.deferredQueues(),
+                    nanos::get);
             engine.create("Busy", QueueAttributes.DEFAULT);
             engine.create("quiet", QueueAttributes.DEFAULT);
             engine.sendTo("quiet", "earlier", Duration.ZERO);
@@ -46,8 +50,7 @@ final class LoadSamplerTest {
                     .filteredOn(load -> load.bytes() > 0)
                     .extracting(NameLoad::name, NameLoad::queues, NameLoad::rate)
                     .containsOnly(tuple("busy", 1L, 3.0), tuple("quiet", 1L, 0.0));
-            assertThat(sampler.names())
-                    .noneMatch(load -> load.name().startsWith("activemq."));
+            assertThat(sampler.names()).noneMatch(load -> load.name().startsWith("activemq."));
         }
     }
 
@@ -72,7 +75,8 @@ final class LoadSamplerTest {
                 sampler.sampleRate();
 
                 assertThat(sampler.busyLogins(TenantName.DEFAULT))
-                        .containsExactly(new Group(TestEngine.CREDENTIAL.secretId(), Optional.empty(), Set.of("sent", "received")));
+                        .containsExactly(new Group(
+                                TestEngine.CREDENTIAL.secretId(), Optional.empty(), Set.of("sent", "received")));
             });
             sampler.sampleRate();
             assertThat(sampler.busyLogins(TenantName.DEFAULT)).isEmpty();

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.protocol;
 
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a node tells the leader of shard 0 about its load. Percentages and rates cover the time since the previous report.
@@ -21,7 +21,8 @@ public record LoadReport(
      * @param rate the messages that are enqueued or acknowledged per second
      * @param bytes the size of the stored messages, which older nodes do not report
      */
-    public record ShardLoad(int shard, long queues, long queuesMax, long connections, long rate, Optional<Long> bytes) {}
+    public record ShardLoad(
+            int shard, long queues, long queuesMax, long connections, long rate, Optional<Long> bytes) {}
 
     public LoadReport {
         shards = List.copyOf(shards);

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
-import io.quorummq.core.artemis.feature.remote.RemoteEngine;
-import io.quorummq.core.artemis.feature.remote.RemoteCheckBacks;
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.remote.RemoteCheckBacks;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
@@ -148,7 +147,8 @@ public final class HalfMessageEngine implements RemoteCheckBacks.Receiver, Activ
                         .filter(queue ->
                                 context.isPausedFor(queue.rules().tenant().name()))
                         .isEmpty()) {
-                    entry.getValue().runCheckBacks(context.part(RemoteEngine.class).checkBacks());
+                    entry.getValue()
+                            .runCheckBacks(context.part(RemoteEngine.class).checkBacks());
                 }
             } catch (RuntimeException e) {
                 if (server.isStarted()) {

@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
-import io.quorummq.core.artemis.feature.remote.RemoteCheckBacks;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.Set;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
+import io.quorummq.core.artemis.feature.remote.RemoteCheckBacks;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.balance.Drops;
@@ -36,9 +33,11 @@ import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,13 +45,9 @@ import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
-import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.slf4j.Logger;
@@ -359,9 +354,10 @@ final class HalfMessageQueue implements HalfMessages {
             return;
         }
         var keys = due.stream().map(half -> half.sender.key()).toList();
-        var sent = otherShards.send(
-                new RemoteCheckBacks.Batch(listener.replyTo(), listener.account(), queue.getName().toString(), keys));
-        BackgroundTasks.whenDone(sent, (isSent, never) -> onAskedElsewhere(listener, Boolean.TRUE.equals(isSent) ? due : List.of()));
+        var sent = otherShards.send(new RemoteCheckBacks.Batch(
+                listener.replyTo(), listener.account(), queue.getName().toString(), keys));
+        BackgroundTasks.whenDone(
+                sent, (isSent, never) -> onAskedElsewhere(listener, Boolean.TRUE.equals(isSent) ? due : List.of()));
     }
 
     private synchronized void onAskedElsewhere(HalfMessage.Sender listener, List<HalfMessage> asked) {

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
-import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
+import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.queue.QueueAttribute;
 import java.util.Objects;

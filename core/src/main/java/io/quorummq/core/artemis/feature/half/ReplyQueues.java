@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.half;
 
+import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import java.util.Objects;
-import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -13,14 +14,13 @@ import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
-import io.quorummq.core.artemis.queue.routing.MessageRouter;
-import io.quorummq.core.artemis.queue.routing.Origin;
 
 /** Puts check-backs into the reply queues of this shard. */
 record ReplyQueues(ActiveMQServer server) {
     /** Returns the producer's reply queue, if this shard has it and a check-back would reach the producer. */
     Optional<Queue> find(HalfMessage.Sender sender) {
-        return Optional.ofNullable(server.locateQueue(sender.replyTo())).filter(replies -> reachesProducer(replies, sender));
+        return Optional.ofNullable(server.locateQueue(sender.replyTo()))
+                .filter(replies -> reachesProducer(replies, sender));
     }
 
     /**
@@ -54,7 +54,8 @@ record ReplyQueues(ActiveMQServer server) {
 
     /** Sends the check-back for the half message that has this key in a queue. */
     void send(Queue replies, String queue, String key, @Nullable Transaction tx) throws Exception {
-        var query = JmsHalfMessageHandler.query(key, queue, server.getStorageManager().generateID());
+        var query = JmsHalfMessageHandler.query(
+                key, queue, server.getStorageManager().generateID());
         MessageRouter.of(server)
                 .route(
                         query.setAddress(replies.getAddress()),

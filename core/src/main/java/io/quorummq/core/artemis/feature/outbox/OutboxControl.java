@@ -42,7 +42,9 @@ public final class OutboxControl {
 
     /** Returns the number of messages that wait for an address. */
     public long count(String address) {
-        return outboxes.find(address).map(outbox -> outbox.queue().getMessageCount()).orElse(0L);
+        return outboxes.find(address)
+                .map(outbox -> outbox.queue().getMessageCount())
+                .orElse(0L);
     }
 
     /** Returns the first messages that wait for an address. This reads from the disk. */

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.jspecify.annotations.Nullable;
-import io.quorummq.core.queue.SendRules;
-import io.quorummq.core.message.QueueName;
-import io.quorummq.core.tenant.TenantName;
 
 /**
  * What the owner of a name would do with a client's message at this moment.
@@ -18,7 +18,12 @@ import io.quorummq.core.tenant.TenantName;
  * @param messages the length of the queue that has the rules
  */
 public record SendTarget(
-        State state, String reason, boolean hasAddress, Optional<SendRules> rules, long messages, boolean takesHalfMessages) {
+        State state,
+        String reason,
+        boolean hasAddress,
+        Optional<SendRules> rules,
+        long messages,
+        boolean takesHalfMessages) {
     /** The states are sent by name. */
     public enum State {
         OPEN,

@@ -1,24 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
-import java.util.Optional;
-import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
-import org.apache.activemq.artemis.utils.CompositeAddress;
 import io.quorummq.core.artemis.feature.outbox.SendTarget.State;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.send.ClientSend;
 import io.quorummq.core.queue.QueueAttribute;
-import org.apache.activemq.artemis.api.core.RoutingType;
+import java.util.Optional;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** Tells another shard which of its clients' messages this one would reject if they were sent here. */
 record TargetDescriber(ActiveMQServer server, EngineContext context, DestinationResolver destinations) {
     SendTarget describe(SendTarget.Key key) throws Exception {
         var address = CompositeAddress.extractAddressName(key.address());
         var hasAddress = server.getAddressInfo(address) != null;
-        if (key.isMqtt() && context.part(MessageRetainer.class).literalTopic(key.address()).isPresent()) {
+        if (key.isMqtt()
+                && context.part(MessageRetainer.class)
+                        .literalTopic(key.address())
+                        .isPresent()) {
             return SendTarget.UNKNOWN;
         }
         DestinationResolver.Destination destination;
@@ -26,7 +28,9 @@ record TargetDescriber(ActiveMQServer server, EngineContext context, Destination
             destination = destinations.preview(key);
         } catch (NotStoredException e) {
             var state = e.isDenial() ? State.DENIED : State.MISSING;
-            return e.isPermanent() ? rejecting(state, "cannot send to " + key.address() + ": " + e.reason(), hasAddress) : SendTarget.UNKNOWN;
+            return e.isPermanent()
+                    ? rejecting(state, "cannot send to " + key.address() + ": " + e.reason(), hasAddress)
+                    : SendTarget.UNKNOWN;
         }
         var paging = server.getPagingManager();
         if (paging.isDiskFull()) {

@@ -1,21 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.Accounts;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.thread.Futures;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.time.Duration;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.client.ClientSession;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.qpid.proton.engine.EndpointState;
-import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.thread.Futures;
-import io.quorummq.core.Accounts;
-import java.util.stream.Stream;
-import org.apache.activemq.artemis.core.server.ServerSession;
 
 /**
  * Keeps JMS client IDs unique across shards. A connection first takes its ID on its own shard and then asks the others, so two
@@ -40,7 +39,8 @@ final class ClientIds {
                         .filter(shard -> shard != context.shard())
                         .map(shard -> client.shared()
                                 .links()
-                                .withUnlessStalled(shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question))
+                                .withUnlessStalled(
+                                        shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question))
                                 .exceptionally(unavailable -> List.of())
                                 .completeOnTimeout(List.of(), RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS))
                         .toList())
@@ -65,6 +65,7 @@ final class ClientIds {
         return !connection.isDestroyed()
                 && connection.getTransportConnection().isOpen()
                 && (!(connection instanceof ActiveMQProtonRemotingConnection amqp)
-                        || amqp.getAmqpConnection().getHandler().getConnection().getLocalState() == EndpointState.ACTIVE);
+                        || amqp.getAmqpConnection().getHandler().getConnection().getLocalState()
+                                == EndpointState.ACTIVE);
     }
 }

@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.thread.Futures;
-import io.quorummq.core.artemis.extension.RemoteBranches;
-import java.util.function.Supplier;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
 import io.quorummq.core.artemis.extension.InternalBranch;
+import io.quorummq.core.artemis.extension.RemoteBranches;
 import io.quorummq.core.artemis.feature.outbox.BinaryFormat;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Futures;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerResourcePlugin;

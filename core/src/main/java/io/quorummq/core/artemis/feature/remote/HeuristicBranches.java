@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.FeatureLevel;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +28,12 @@ final class HeuristicBranches {
 
     void load() {
         var resources = context.server().getResourceManager();
-        resources.getHeuristicCommittedTransactions().forEach(xid -> InternalBranch.of(xid).ifPresent(id -> outcomes.put(id, true)));
-        resources.getHeuristicRolledbackTransactions().forEach(xid -> InternalBranch.of(xid).ifPresent(id -> outcomes.put(id, false)));
+        resources
+                .getHeuristicCommittedTransactions()
+                .forEach(xid -> InternalBranch.of(xid).ifPresent(id -> outcomes.put(id, true)));
+        resources
+                .getHeuristicRolledbackTransactions()
+                .forEach(xid -> InternalBranch.of(xid).ifPresent(id -> outcomes.put(id, false)));
     }
 
     /** Stores the outcome. It must be written before the branch ends. */
@@ -52,7 +56,9 @@ final class HeuristicBranches {
     /** Must be called when the coordinator commits a branch that no longer exists. */
     void onCommit(InternalBranch id) {
         if (outcomeOf(id) == Decisions.ROLLED_BACK) {
-            LOG.warn("Branch {} was rolled back by an operator, but its transaction has committed. Its messages are delivered again.", id);
+            LOG.warn(
+                    "Branch {} was rolled back by an operator, but its transaction has committed. Its messages are delivered again.",
+                    id);
         }
     }
 

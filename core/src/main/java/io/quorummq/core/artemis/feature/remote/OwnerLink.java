@@ -184,7 +184,8 @@ final class OwnerLink implements Link.Listener {
 
     private void answer(Frame.Request query) {
         try {
-            link.send(response(query.call(), new OwnerQueries(context).answer(query.operation(), query.arguments()), null));
+            link.send(response(
+                    query.call(), new OwnerQueries(context).answer(query.operation(), query.arguments()), null));
         } catch (Exception e) {
             link.send(response(query.call(), List.of(), e));
         }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import java.util.List;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
+import java.util.List;
 
 /** Answers the questions of other shards that need no session. */
 record OwnerQueries(RemoteContext context) {

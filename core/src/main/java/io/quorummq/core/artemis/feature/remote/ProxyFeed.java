@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
-import java.time.Duration;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Futures;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.server.HandleStatus;
+import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,14 +167,16 @@ final class ProxyFeed {
             return;
         }
         isWatched = true;
-        context.after(WAIT_MAX, () -> execute(() -> {
-            isWatched = false;
-            if (first.equals(waiting.peekFirst())) {
-                isStalled = true;
-                recall();
-            }
-            pump(false);
-        }));
+        context.after(
+                WAIT_MAX,
+                () -> execute(() -> {
+                    isWatched = false;
+                    if (first.equals(waiting.peekFirst())) {
+                        isStalled = true;
+                        recall();
+                    }
+                    pump(false);
+                }));
     }
 
     /** Gives back what the client has not got. A browser or a non-destructive queue would not deliver it again. */

@@ -126,14 +126,13 @@ final class QueueLocator {
             var response = isThorough || likely.contains(shard)
                     ? client.request(shard, Frame.Operation.QUERY_QUEUE, name.toString())
                     : client.requestUnlessStalled(shard, Frame.Operation.QUERY_QUEUE, name.toString());
-            responses.add(response
-                    .thenAccept(values -> {
-                        silent.remove(shard);
-                        RemoteQueue.parse(values).ifPresent(found -> {
-                            remember(found.configuration());
-                            result.complete(new Search(Optional.of(found), List.of()));
-                        });
-                    }));
+            responses.add(response.thenAccept(values -> {
+                silent.remove(shard);
+                RemoteQueue.parse(values).ifPresent(found -> {
+                    remember(found.configuration());
+                    result.complete(new Search(Optional.of(found), List.of()));
+                });
+            }));
         }
         BackgroundTasks.whenDone(
                 CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.Futures;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Carries the check-backs for half messages to a reply queue on another shard. */
 public final class RemoteCheckBacks {
@@ -37,7 +37,9 @@ public final class RemoteCheckBacks {
         if (!owners.hasRanges() || !context.mayQuery()) {
             return List.of();
         }
-        return (TenantResolver.isGeneratedName(replyTo) ? owners.sharingShards().stream() : Stream.of(owners.shardOf(replyTo)))
+        return (TenantResolver.isGeneratedName(replyTo)
+                        ? owners.sharingShards().stream()
+                        : Stream.of(owners.shardOf(replyTo)))
                 .filter(shard -> shard != context.shard())
                 .toList();
     }
@@ -47,14 +49,16 @@ public final class RemoteCheckBacks {
         var arguments = Stream.concat(Stream.of(batch.replyTo(), batch.account(), batch.queue()), batch.keys().stream())
                 .toList();
         return Futures.allOf(shardsOf(batch.replyTo()).stream()
-                        .map(shard -> links.with(shard, owner -> owner.query(Frame.Operation.SEND_CHECK_BACKS, arguments))
+                        .map(shard -> links.with(
+                                        shard, owner -> owner.query(Frame.Operation.SEND_CHECK_BACKS, arguments))
                                 .exceptionally(unavailable -> List.of()))
                         .toList())
                 .thenApply(answers -> answers.stream().anyMatch(sent -> !sent.isEmpty()));
     }
 
     static List<String> answer(RemoteContext context, List<String> arguments) throws Exception {
-        var batch = new Batch(arguments.get(0), arguments.get(1), arguments.get(2), arguments.subList(3, arguments.size()));
+        var batch =
+                new Batch(arguments.get(0), arguments.get(1), arguments.get(2), arguments.subList(3, arguments.size()));
         return context.engine().part(Receiver.class).receive(batch) ? List.of(batch.replyTo()) : List.of();
     }
 }

@@ -2,8 +2,6 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
-import org.apache.activemq.artemis.api.core.RoutingType;
-import org.jspecify.annotations.Nullable;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.tenant.Tenant;
@@ -20,9 +18,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /** One user of a client connection, as the other shards see it. */
 final class RemoteClient {
@@ -132,8 +132,8 @@ final class RemoteClient {
             int shard, SimpleString address, @Nullable RoutingType routing, EncodedMessage message) {
         return shared.links().with(shard, owner -> {
             var client = owner.introduce(this);
-            return owner.call(call ->
-                    new Frame.Send(call, client, address.toString(), routing == null ? -1 : routing.getType(), message));
+            return owner.call(call -> new Frame.Send(
+                    call, client, address.toString(), routing == null ? -1 : routing.getType(), message));
         });
     }
 
@@ -166,7 +166,10 @@ final class RemoteClient {
             try {
                 return block(afterDetachments(attempt));
             } catch (ShardUnavailableException e) {
-                if (Poller.SYSTEM.since(begun).compareTo(WAIT_MAX) >= 0 || isOnNetworkThread() || context.isStopping() || isClosed) {
+                if (Poller.SYSTEM.since(begun).compareTo(WAIT_MAX) >= 0
+                        || isOnNetworkThread()
+                        || context.isStopping()
+                        || isClosed) {
                     disconnect(String.valueOf(e.getMessage()));
                     throw e;
                 }

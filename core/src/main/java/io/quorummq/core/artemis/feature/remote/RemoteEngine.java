@@ -138,7 +138,8 @@ public final class RemoteEngine implements EnginePart {
     }
 
     private RemoteNames register(ClientKey key) {
-        var created = new RemoteNames(new RemoteClient(context, shared, key.connection(), key.account()), replies, targets);
+        var created =
+                new RemoteNames(new RemoteClient(context, shared, key.connection(), key.account()), replies, targets);
         var known = clients.putIfAbsent(key, created);
         if (known != null) {
             return known;

@@ -156,7 +156,8 @@ final class RemoteReplies {
             @Nullable RoutingType routing,
             EncodedMessage message) {
         memory.add(message.size());
-        return client.send(shard, address, routing, message).handle((done, failure) -> onSent(address, message, failure));
+        return client.send(shard, address, routing, message)
+                .handle((done, failure) -> onSent(address, message, failure));
     }
 
     private void requireSize(SimpleString address, long bytes) throws ActiveMQException {

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
+import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import io.quorummq.core.artemis.feature.outbox.SendTarget;
-import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import org.jspecify.annotations.Nullable;
 
 /** The sends of one client to other shards. The methods may block, and names have the tenant's prefix. */

@@ -1,8 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.CmqException;
 import io.quorummq.core.FeatureLevel;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.quorummq.core.artemis.feature.outbox.SendTarget;
+import io.quorummq.core.artemis.feature.outbox.SendTarget.Key;
+import io.quorummq.core.artemis.queue.send.BodySizeRule;
+import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Poller;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -10,20 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.utils.CompositeAddress;
-import io.quorummq.core.artemis.feature.outbox.SendTarget;
-import io.quorummq.core.artemis.feature.outbox.SendTarget.Key;
-import io.quorummq.core.artemis.queue.send.BodySizeRule;
-import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
-import io.quorummq.core.artemis.queue.send.SendRejectedException;
-import io.quorummq.core.CmqException;
-import io.quorummq.core.thread.Poller;
-import io.quorummq.core.thread.BackgroundTasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +95,10 @@ final class RemoteTargets {
 
     /** Returns the target if it is missing and cannot be created. */
     Optional<SendTarget> findMissing(RemoteClient client, Key key) throws Exception {
-        if (!isOn(client) || Optional.ofNullable(recent(key)).filter(copy -> !isMissing(copy.target())).isPresent()) {
+        if (!isOn(client)
+                || Optional.ofNullable(recent(key))
+                        .filter(copy -> !isMissing(copy.target()))
+                        .isPresent()) {
             return Optional.empty();
         }
         return Optional.of(client.block(fetch(key)).target()).filter(RemoteTargets::isMissing);
@@ -134,7 +137,8 @@ final class RemoteTargets {
         var earlier = copies.get(key);
         var admitted = earlier == null ? new AtomicLong() : earlier.pending();
         var notWaiting = admitted.get() - context.outboxes().control().count(address);
-        return links.withUnlessStalled(shardOf(key), owner -> owner.query(Frame.Operation.DESCRIBE_TARGET, key.values()))
+        return links.withUnlessStalled(
+                        shardOf(key), owner -> owner.query(Frame.Operation.DESCRIBE_TARGET, key.values()))
                 .thenApply(SendTarget::parse)
                 .exceptionally(unavailable -> SendTarget.UNKNOWN)
                 .completeOnTimeout(SendTarget.UNKNOWN, RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS)

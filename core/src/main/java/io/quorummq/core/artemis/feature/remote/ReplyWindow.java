@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import java.time.Duration;
 
 /** Limits the heap for replies on their way to other shards, by making their producers wait. */

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.thread.BackgroundTasks;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
@@ -10,11 +12,9 @@ import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
 import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
 import org.apache.activemq.artemis.utils.RunnableEx;
-import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.EndpointState;
+import org.apache.qpid.proton.engine.Link;
 import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CompletableFuture;
-import io.quorummq.core.thread.BackgroundTasks;
 
 /**
  * Suspends one AMQP connection while it waits for another shard, so that its network thread can serve the others. Artemis
@@ -80,13 +80,15 @@ final class BlockingSteps implements EventHandler {
     void suspend(CompletableFuture<?> step, boolean holdsOutput, Consumer<@Nullable Throwable> then) {
         isOutputHeld = holdsOutput;
         connection.disableAutoRead();
-        BackgroundTasks.whenDone(step, (done, failure) -> connection.runLater(() -> {
-            try {
-                then.accept(failure);
-            } finally {
-                resume();
-            }
-        }));
+        BackgroundTasks.whenDone(
+                step,
+                (done, failure) -> connection.runLater(() -> {
+                    try {
+                        then.accept(failure);
+                    } finally {
+                        resume();
+                    }
+                }));
     }
 
     private void resume() {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_CONTROL_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import java.util.Optional;
@@ -56,7 +56,8 @@ final class LinkRoutingHandler implements EventHandler {
         if (link instanceof Receiver receiver
                 && link.getRemoteTarget() instanceof Target target
                 && !isBrokerLink(receiver, target)) {
-            var check = RemoteTargetCheck.of(connection, receiver, target, remote).orElse(null);
+            var check =
+                    RemoteTargetCheck.of(connection, receiver, target, remote).orElse(null);
             Runnable open = () -> open(receiver, check);
             link.attachments()
                     .set(
@@ -70,8 +71,7 @@ final class LinkRoutingHandler implements EventHandler {
      * Adds the routing type that a consumer's link requests to an address that so far has only the other type. Artemis
      * would reject the consumer, although it allows producers to use both types.
      */
-    static void addRequestedRoutingType(
-            Link link, AMQPSessionCallback session, Optional<RemoteNames> others)
+    static void addRequestedRoutingType(Link link, AMQPSessionCallback session, Optional<RemoteNames> others)
             throws Exception {
         if (!(link.getRemoteSource() instanceof Source source) || source.getAddress() == null || source.getDynamic()) {
             return;
@@ -113,16 +113,12 @@ final class LinkRoutingHandler implements EventHandler {
         receiver.setSource(receiver.getRemoteSource());
         receiver.setTarget(receiver.getRemoteTarget());
         try {
-            connection
-                    .getSessionExtension(receiver.getSession())
-                    .addReceiver(
-                            receiver,
-                            (session, link) -> {
-                                if (check != null) {
-                                    check.throwRejection();
-                                }
-                                return new RateLimitedReceiver(connection, session, link, rates, level);
-                            });
+            connection.getSessionExtension(receiver.getSession()).addReceiver(receiver, (session, link) -> {
+                if (check != null) {
+                    check.throwRejection();
+                }
+                return new RateLimitedReceiver(connection, session, link, rates, level);
+            });
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

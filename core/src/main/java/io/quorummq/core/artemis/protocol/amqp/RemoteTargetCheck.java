@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
@@ -15,13 +18,9 @@ import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.apache.activemq.artemis.utils.RunnableEx;
 import org.apache.qpid.proton.amqp.messaging.Target;
-import org.apache.qpid.proton.engine.Receiver;
 import org.apache.qpid.proton.engine.EndpointState;
+import org.apache.qpid.proton.engine.Receiver;
 import org.jspecify.annotations.Nullable;
-import io.quorummq.core.artemis.feature.remote.RemoteEngine;
-import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.tenant.TenantResolver;
-import java.util.List;
 
 /** Asks another shard whether the destination of a new AMQP producer exists, before Artemis opens its link. */
 final class RemoteTargetCheck {
@@ -38,7 +37,8 @@ final class RemoteTargetCheck {
     static Optional<RemoteTargetCheck> of(
             AMQPConnectionContext connection, Receiver link, Target target, RemoteEngine remote) throws Exception {
         var isNamed = target.getAddress() != null && !CompositeAddress.isFullyQualified(target.getAddress());
-        var others = isNamed && link.getLocalState() == EndpointState.UNINITIALIZED
+        var others = isNamed
+                        && link.getLocalState() == EndpointState.UNINITIALIZED
                         && link.getSession().getLocalState() == EndpointState.ACTIVE
                 ? remote.namesOf(connection.getSecurityAuth()).orElse(null)
                 : null;
@@ -53,7 +53,8 @@ final class RemoteTargetCheck {
         if (TenantResolver.isGeneratedName(address.toString())
                 && session.getServer().getAddressInfo(address) == null
                 && security.owners().hasRanges(security.tenantOf(user))) {
-            return Optional.of(new RemoteTargetCheck(session, () -> artemis.checkAddressAndAutocreateIfPossible(address, null)));
+            return Optional.of(
+                    new RemoteTargetCheck(session, () -> artemis.checkAddressAndAutocreateIfPossible(address, null)));
         }
         if (!security.owners().isRemote(address.toString()) || !security.isVisibleTo(user, address)) {
             return Optional.empty();

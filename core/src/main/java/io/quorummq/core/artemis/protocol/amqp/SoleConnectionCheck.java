@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import java.util.Map;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
@@ -10,7 +11,6 @@ import org.apache.qpid.proton.amqp.transport.AmqpError;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.Connection;
 import org.apache.qpid.proton.engine.EndpointState;
-import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 
 /** Rejects an AMQP connection that must be its container's only one if another shard has one too, as Artemis does within a shard. */
 record SoleConnectionCheck(AMQPConnectionContext connection, RemoteEngine remote, BlockingSteps steps)

@@ -65,7 +65,8 @@ final class SuspendingController extends DefaultSenderController {
     }
 
     private static ErrorCondition conditionOf(Throwable error) {
-        var kind = error instanceof ActiveMQSecurityException ? AmqpError.UNAUTHORIZED_ACCESS : AmqpError.INTERNAL_ERROR;
+        var kind =
+                error instanceof ActiveMQSecurityException ? AmqpError.UNAUTHORIZED_ACCESS : AmqpError.INTERNAL_ERROR;
         return new ErrorCondition(
                 error instanceof ActiveMQAMQPException amqp ? amqp.getAmqpError() : kind,
                 "Error on link close: " + Objects.requireNonNullElse(error.getMessage(), error.toString()));

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.cmq;
 
-import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.ListCache;
@@ -40,6 +39,7 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.ArtemisTenants;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
+import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.limit.LimitUsage;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
+import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import java.util.Optional;
@@ -28,7 +28,8 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         if (session.shardRules().isRemoteTemporary(address)) {
             return Optional.of(RemoteQueries.bindings(address));
         }
-        var others = session.remoteAt(address).filter(any -> session.shardRules().isRemote(address));
+        var others =
+                session.remoteAt(address).filter(any -> session.shardRules().isRemote(address));
         var missing = others.isPresent()
                 ? others.get().sends().findMissing(session.names().queue(address))
                 : Optional.<SendTarget>empty();

@@ -2,22 +2,24 @@
 package io.quorummq.core.artemis.protocol.session;
 
 import static io.quorummq.core.artemis.message.OpenWire.call;
+
+import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerSessionPlugin;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
-import io.quorummq.core.artemis.message.OpenWire;
-import io.quorummq.core.artemis.storage.commit.DeferredResponses;
-import io.quorummq.core.thread.BackgroundTasks;
 
 /**
  * Rejects an OpenWire connection whose client ID is in use on another shard. Artemis opens the connection on a network
  * thread, so its response is held, and preceded by an error if need be. A client that reconnects is accepted, as on one shard.
  */
-public record OpenWireClientIdCheck(ActiveMQServer server, DeferredResponses responses) implements ActiveMQServerSessionPlugin {
+public record OpenWireClientIdCheck(ActiveMQServer server, DeferredResponses responses)
+        implements ActiveMQServerSessionPlugin {
     @Override
     public void afterCreateSession(ServerSession session) {
-        if (session instanceof TenantSession created && created.beginsOpenWireTransactions && created.remote().isPresent()) {
+        if (session instanceof TenantSession created
+                && created.beginsOpenWireTransactions
+                && created.remote().isPresent()) {
             try {
                 check(created);
             } catch (ReflectiveOperationException e) {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import org.apache.activemq.artemis.reader.MessageUtil;
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
 import io.quorummq.core.artemis.message.OpenWireMessageSize;
@@ -14,6 +13,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
@@ -114,7 +114,8 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
         // The no-local filter of a durable subscription has the client ID without the tenant's prefix.
         var id = names.tenant().isDefault() ? null : connection.getClientID();
         if (id != null && id.equals(message.getStringProperty(MessageUtil.CONNECTION_ID_PROPERTY_NAME))) {
-            message.putStringProperty(MessageUtil.CONNECTION_ID_PROPERTY_NAME, names.tenant().nameOf(id));
+            message.putStringProperty(
+                    MessageUtil.CONNECTION_ID_PROPERTY_NAME, names.tenant().nameOf(id));
         }
     }
 

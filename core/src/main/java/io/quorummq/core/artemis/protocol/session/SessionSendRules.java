@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
-import io.quorummq.core.artemis.feature.remote.RemoteSends;
-import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
+import io.quorummq.core.artemis.feature.outbox.SendTarget;
+import io.quorummq.core.artemis.feature.remote.RemoteSends;
 import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.message.RoutingTypes;
-import io.quorummq.core.artemis.queue.plugin.PolicyRejectionException;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -147,7 +146,8 @@ record SessionSendRules(
     }
 
     /** Returns true if the message is to be forwarded, and false for a half message, which its owner has then handled. */
-    private boolean admitRemote(@Nullable Transaction tx, RemoteSends others, SendTarget.Key destination, Message message)
+    private boolean admitRemote(
+            @Nullable Transaction tx, RemoteSends others, SendTarget.Key destination, Message message)
             throws Exception {
         var address = destination.address();
         var isHalf = destination.routing() != RoutingType.MULTICAST
@@ -198,7 +198,8 @@ record SessionSendRules(
     }
 
     /** Does for a message that Artemis has not seen what it would do after a rejection. */
-    private ActiveMQException reject(@Nullable Transaction tx, Message message, ActiveMQException reason) throws Exception {
+    private ActiveMQException reject(@Nullable Transaction tx, Message message, ActiveMQException reason)
+            throws Exception {
         if (message instanceof LargeServerMessage large) {
             large.deleteFile();
         }
@@ -214,7 +215,9 @@ record SessionSendRules(
         }
         if (shardRules.isRemote(address)
                 && JmsHalfMessageHandler.hasStep(message)
-                && session.remote().filter(others -> others.sends().supportsHalfMessages()).isEmpty()) {
+                && session.remote()
+                        .filter(others -> others.sends().supportsHalfMessages())
+                        .isEmpty()) {
             // Forwarding would deliver the message before it is committed.
             shardRules.requireLocal(address);
         }

@@ -36,7 +36,8 @@ public record ShardIdentityPlugin(ActiveMQServer server, int shard) implements A
             Map<SimpleString, RoutingType> prefixes) {
         if (xa && shard != 0 && connection instanceof CoreRemotingConnection core) {
             core.getChannel(CHANNEL_ID.PING.id, -1)
-                    .send(new ClusterTopologyChangeMessage(server.getNodeID().toString(), new Pair<>(null, null), true));
+                    .send(new ClusterTopologyChangeMessage(
+                            server.getNodeID().toString(), new Pair<>(null, null), true));
         }
     }
 }

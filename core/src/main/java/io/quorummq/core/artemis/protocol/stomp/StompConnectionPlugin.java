@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
-import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import io.quorummq.core.artemis.connection.flow.OffloadedInput;
-import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import java.util.concurrent.Executor;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.protocol.stomp.StompProtocolManager;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPlugin;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
@@ -46,7 +46,8 @@ public final class StompConnectionPlugin implements ActiveMQServerConnectionPlug
         var server = connection.getManager().getServer();
         var transport = connection.getTransportConnection();
         return CredentialSecurityManager.of(server).owners().hasRanges() && transport instanceof NettyConnection netty
-                ? OffloadedInput.install(connection, netty, server.getExecutorFactory().getExecutor())
+                ? OffloadedInput.install(
+                        connection, netty, server.getExecutorFactory().getExecutor())
                 : task -> transport.getEventLoop().execute(task);
     }
 

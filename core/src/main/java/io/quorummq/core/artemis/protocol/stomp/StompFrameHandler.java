@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
-import java.util.concurrent.Executor;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.message.convert.EncodingFailures;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -141,12 +141,12 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     private void postpone(StompFrame disconnect, StompClientState current) {
         isClosing = true;
         current.whenDurable(() -> input.execute(() -> {
-                    if (connection.getTransportConnection().isOpen()) {
-                        dueDisconnect = disconnect;
-                        connection.getManager().getServer().getStorageManager().clearContext();
-                        connection.bufferReceived(connection.getID(), ActiveMQBuffers.fixedBuffer(0));
-                    }
-                }));
+            if (connection.getTransportConnection().isOpen()) {
+                dueDisconnect = disconnect;
+                connection.getManager().getServer().getStorageManager().clearContext();
+                connection.bufferReceived(connection.getID(), ActiveMQBuffers.fixedBuffer(0));
+            }
+        }));
     }
 
     @Override

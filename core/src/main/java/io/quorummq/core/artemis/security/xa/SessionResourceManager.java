@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security.xa;
 
-import io.quorummq.core.artemis.extension.RemoteBranches;
-import org.apache.activemq.artemis.core.persistence.StorageManager;
-import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
-import javax.transaction.xa.XAException;
-import java.util.Optional;
 import io.quorummq.core.artemis.extension.InternalBranch;
+import io.quorummq.core.artemis.extension.RemoteBranches;
 import io.quorummq.core.artemis.security.XaCompletion;
 import io.quorummq.core.artemis.security.XaCompletion.Kind;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.Transaction.State;
@@ -100,7 +100,8 @@ public record SessionResourceManager(
         }
         throw new ActiveMQXAException(
                 XAException.XA_HEURMIX,
-                "An operator has " + (commits ? "rolled back" : "committed") + " the part of branch " + xid + " on another shard");
+                "An operator has " + (commits ? "rolled back" : "committed") + " the part of branch " + xid
+                        + " on another shard");
     }
 
     /** Returns a branch without holding the response. A commit or rollback that waited for the prepare would wait for itself. */

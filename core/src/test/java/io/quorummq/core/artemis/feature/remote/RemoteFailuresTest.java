@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.artemis.extension.InternalBranch;
-import javax.transaction.xa.XAException;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventually;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +10,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.thread.FutureExecutor;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
@@ -110,7 +110,8 @@ final class RemoteFailuresTest {
 
         try (var connection = shards.shard(0).amqp()) {
             var session = connection.createSession();
-            assertThat(texts(session.createConsumer(session.createQueue("far")), 1)).containsExactly("waited for");
+            assertThat(texts(session.createConsumer(session.createQueue("far")), 1))
+                    .containsExactly("waited for");
         }
     }
 
@@ -248,20 +249,33 @@ final class RemoteFailuresTest {
             session.getXAResource().end(xid, XAResource.TMSUCCESS);
             session.getXAResource().prepare(xid);
         }
-        var branch = InternalBranch.of(shards.shard(1).server().getResourceManager().getPreparedTransactions().get(0));
-        TestEngine.now(shards.shard(1).engine().remote().branches().resolve(branch.orElseThrow().toString(), false));
+        var branch = InternalBranch.of(shards.shard(1)
+                .server()
+                .getResourceManager()
+                .getPreparedTransactions()
+                .get(0));
+        TestEngine.now(shards.shard(1)
+                .engine()
+                .remote()
+                .branches()
+                .resolve(branch.orElseThrow().toString(), false));
         shards.shard(1).restart();
         shards.shard(0).restart();
 
         try (var connection = shards.shard(0).xa()) {
             var resource = connection.createXASession().getXAResource();
-            assertThatThrownBy(() -> resource.commit(xid, false)).hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURMIX);
-            assertThatThrownBy(() -> resource.commit(xid, false)).hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURRB);
+            assertThatThrownBy(() -> resource.commit(xid, false))
+                    .hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURMIX);
+            assertThatThrownBy(() -> resource.commit(xid, false))
+                    .hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURRB);
             resource.forget(xid);
             assertThat(resource.recover(XAResource.TMSTARTRSCAN)).isEmpty();
         }
-        assertThat(List.of(shards.shard(0).take("near", 1), shards.shard(1).take("far", 1))).containsOnly(List.of("moved"));
-        eventually(() -> assertThat(shards.shard(1).server().getResourceManager().getHeuristicRolledbackTransactions()).isEmpty());
+        assertThat(List.of(shards.shard(0).take("near", 1), shards.shard(1).take("far", 1)))
+                .containsOnly(List.of("moved"));
+        eventually(
+                () -> assertThat(shards.shard(1).server().getResourceManager().getHeuristicRolledbackTransactions())
+                        .isEmpty());
     }
 
     @Test

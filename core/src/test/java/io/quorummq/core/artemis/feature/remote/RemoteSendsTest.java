@@ -1,39 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventually;
-import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
+
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.Limits;
+import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
-import io.quorummq.core.artemis.engine.ForwardingShards;
+import io.quorummq.core.artemis.engine.TestQueueAttributes;
+import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
-import io.quorummq.core.credential.Credential;
 import jakarta.jms.Connection;
+import jakarta.jms.Destination;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import io.quorummq.core.artemis.engine.TestQueueAttributes;
-import jakarta.jms.InvalidDestinationException;
-import jakarta.jms.DeliveryMode;
-import jakarta.jms.Message;
-import jakarta.jms.Destination;
-import io.quorummq.core.queue.AttributeChanges;
-import io.quorummq.core.queue.QueueAttribute;
-import io.quorummq.core.Limits;
-import io.quorummq.core.FeatureLevel;
-import java.io.IOException;
 
 /** Tests that a send to another shard fails, or becomes a half message, as a local one does. */
 final class RemoteSendsTest {
@@ -46,7 +44,9 @@ final class RemoteSendsTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         shards = LinkedShards.start(
-                directory, home -> TestEngine.withBrokerXml(home, xml -> xml.replace("</address-settings>", DECLARED_ONLY)), "far");
+                directory,
+                home -> TestEngine.withBrokerXml(home, xml -> xml.replace("</address-settings>", DECLARED_ONLY)),
+                "far");
     }
 
     @AfterEach
@@ -61,7 +61,9 @@ final class RemoteSendsTest {
     }
 
     private static Connection connect(String protocol) throws JMSException {
-        return protocol.equals("core") ? shards.shard(0).core() : shards.shard(0).amqp();
+        return protocol.equals("core")
+                ? shards.shard(0).core()
+                : shards.shard(0).amqp();
     }
 
     private static void send(Session session, String queue, String text) throws JMSException {
@@ -159,17 +161,20 @@ final class RemoteSendsTest {
     @ValueSource(strings = {"core", "amqp"})
     void halfMessagesAreQueriedAndDecidedThroughTheProducersShard(String protocol) throws Exception {
         var name = "far-half-" + protocol;
-        shards.shard(1).create(
-                name,
-                AttributeChanges.none()
-                        .with(QueueAttribute.TRANSACTION, 1)
-                        .with(QueueAttribute.FIRST_QUERY_INTERVAL, 1)
-                        .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT));
+        shards.shard(1)
+                .create(
+                        name,
+                        AttributeChanges.none()
+                                .with(QueueAttribute.TRANSACTION, 1)
+                                .with(QueueAttribute.FIRST_QUERY_INTERVAL, 1)
+                                .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT));
         try (var connection = connect(protocol)) {
             var session = connection.createSession();
             var producer = session.createProducer(session.createQueue(name));
             var replyQueues = List.<Destination>of(
-                    session.createTemporaryQueue(), session.createQueue("near-" + name), session.createQueue(name + "-replies"));
+                    session.createTemporaryQueue(),
+                    session.createQueue("near-" + name),
+                    session.createQueue(name + "-replies"));
             for (var i = 0; i < replyQueues.size(); i++) {
                 var half = request(session, "prepare", "id" + i);
                 half.setJMSReplyTo(replyQueues.get(i));

@@ -1,40 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
-import org.apache.activemq.artemis.api.core.SimpleString;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventually;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
-import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.queue.QueueAttributes;
-import io.quorummq.core.credential.Credential;
-import jakarta.jms.Connection;
+import io.quorummq.core.thread.FutureExecutor;
 import jakarta.jms.JMSException;
-import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.quorummq.core.thread.FutureExecutor;
 import java.util.concurrent.Callable;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import jakarta.jms.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that only the clients that need a shard wait for it, although all connections share one network thread. */
 final class SilentShardTest {
@@ -47,7 +36,9 @@ final class SilentShardTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         shards = LinkedShards.start(
-                directory, home -> TestEngine.withBrokerXml(home, xml -> xml.replace("CORE,AMQP", "CORE,AMQP;remotingThreads=1")), "far");
+                directory,
+                home -> TestEngine.withBrokerXml(home, xml -> xml.replace("CORE,AMQP", "CORE,AMQP;remotingThreads=1")),
+                "far");
         shards.requestMax = Duration.ofMinutes(5);
     }
 
@@ -106,7 +97,11 @@ final class SilentShardTest {
         try (var connection = shards.shard(0).amqp("subscriber")) {
             var session = connection.createSession();
             var subscriber = session.createConsumer(session.createTopic("far-news"));
-            var queue = shards.shard(1).server().getPostOffice().listQueuesForAddress(SimpleString.of("far-news")).get(0);
+            var queue = shards.shard(1)
+                    .server()
+                    .getPostOffice()
+                    .listQueuesForAddress(SimpleString.of("far-news"))
+                    .get(0);
             freezeOwner();
             var closed = inBackground(() -> {
                 subscriber.close();
@@ -129,17 +124,27 @@ final class SilentShardTest {
         try (var connection = shards.shard(0).amqp()) {
             var session = connection.createSession();
             var consumer = session.createConsumer(session.createQueue("far"));
-            var socket = ((NettyConnection) shards.shard(0).server().getRemotingService().getConnections().iterator().next()
+            var socket = ((NettyConnection) shards.shard(0)
+                            .server()
+                            .getRemotingService()
+                            .getConnections()
+                            .iterator()
+                            .next()
                             .getTransportConnection())
-                    .getChannel().unsafe().outboundBuffer();
+                    .getChannel()
+                    .unsafe()
+                    .outboundBuffer();
             socket.setUserDefinedWritability(1, false);
-            eventually(() -> assertThat(shards.shard(0).server().getRemotingService().getConnections())
+            eventually(() -> assertThat(
+                            shards.shard(0).server().getRemotingService().getConnections())
                     .noneMatch(client -> client.isWritable(() -> {})));
             var bodies = ForwardingShards.numbered("m", count);
             bodies.forEach(body -> shards.shard(1).sendTo("far", body, Duration.ZERO));
 
-            eventually(() -> assertThat(shards.shard(1).gate("far").getDeliveringCount()).isZero());
-            eventually(() -> assertThat(shards.shard(0).engine().remote().transitBytes()).isZero());
+            eventually(() ->
+                    assertThat(shards.shard(1).gate("far").getDeliveringCount()).isZero());
+            eventually(() ->
+                    assertThat(shards.shard(0).engine().remote().transitBytes()).isZero());
             socket.setUserDefinedWritability(1, true);
 
             assertThat(texts(consumer, count)).isEqualTo(bodies);

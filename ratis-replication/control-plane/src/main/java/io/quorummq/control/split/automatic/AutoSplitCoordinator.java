@@ -112,7 +112,9 @@ public final class AutoSplitCoordinator implements NodeService {
         var policy = policy();
         var thresholds = policy.settings();
         var serving = shards.metadata().serving();
-        var hasThreshold = thresholds.queues() > 0 || !thresholds.busyTime().isZero() || (policy.grows() && thresholds.bytes() > 0);
+        var hasThreshold = thresholds.queues() > 0
+                || !thresholds.busyTime().isZero()
+                || (policy.grows() && thresholds.bytes() > 0);
         var now = nanoTicker.getAsLong();
         var current = term;
         if (serving.isEmpty()
@@ -204,13 +206,15 @@ public final class AutoSplitCoordinator implements NodeService {
         if (needs.isEmpty()) {
             return CompletableFuture.completedFuture(SplitDecision.NOTHING);
         }
-        return Futures.allOf(needs.stream().map(need -> askForProposal(need, policy.grows())).toList())
+        return Futures.allOf(needs.stream()
+                        .map(need -> askForProposal(need, policy.grows()))
+                        .toList())
                 .thenApply(proposals -> policy.decide(cluster, need -> proposals.get(needs.indexOf(need))));
     }
 
     private CompletableFuture<SplitProposal> askForProposal(SplitNeed need, boolean maySpread) {
         var request = new LoadReporter.ProposalRequest(
- need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE, maySpread);
+                need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE, maySpread);
         return shards.execute(need.shard().shard(), Call.of(LoadReporter.PROPOSAL, request))
                 .exceptionally(failure -> SplitProposal.none("its leader did not respond: " + messageOf(failure)));
     }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.split.automatic;
 
-import io.quorummq.control.split.automatic.SplitProposer.Measure;
-import org.jspecify.annotations.Nullable;
 import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.LoadReport;
@@ -13,6 +11,7 @@ import io.quorummq.control.shard.ActiveBroker;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
+import io.quorummq.control.split.automatic.SplitProposer.Measure;
 import io.quorummq.core.artemis.split.NameLoad;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.limit.ResourceLimit;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Responds to the requests of shard 0's leader for this node's load, and for proposals how to split a shard. */
 public final class LoadReporter implements NodeService {
@@ -39,7 +39,10 @@ public final class LoadReporter implements NodeService {
     private final ProcessorUsage processors;
 
     /** Says what to divide instead of the queues, and whether a tenant may be spread. An older leader sends only the first. */
-    record ProposalRequest(boolean isByRate, @Nullable Boolean isBySize, @Nullable Boolean maySpread) {
+    record ProposalRequest(
+            boolean isByRate,
+            @Nullable Boolean isBySize,
+            @Nullable Boolean maySpread) {
         Measure measure() {
             if (isByRate) {
                 return Measure.RATE;
@@ -60,8 +63,7 @@ public final class LoadReporter implements NodeService {
         return List.of(
                 CommandHandler.immediate(REPORT, (request, context) -> report()),
                 CommandHandler.immediate(
-                        PROPOSAL,
-                        (request, context) -> propose(context.shard(), context.broker(), request)));
+                        PROPOSAL, (request, context) -> propose(context.shard(), context.broker(), request)));
     }
 
     private LoadReport report() {
@@ -104,7 +106,8 @@ public final class LoadReporter implements NodeService {
                             mayDivide ? broker.loadSampler().busyLogins(tenant.name()) : List.of());
                 })
                 .toList();
-        return new SplitProposer(shard.number(), parts, request.measure()).propose(part -> rejection(broker, logins, part));
+        return new SplitProposer(shard.number(), parts, request.measure())
+                .propose(part -> rejection(broker, logins, part));
     }
 
     private static Optional<String> rejection(ActiveBroker broker, ConsumerLogins logins, SplitProposal part) {

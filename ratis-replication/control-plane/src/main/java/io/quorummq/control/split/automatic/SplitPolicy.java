@@ -25,7 +25,8 @@ import java.util.function.LongFunction;
  * @param grows whether the cluster {@linkplain AutoSplitSettings#growsByItself grows by itself}
  * @param limits returns the limits of an engine with the given number of bytes
  */
-record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, boolean grows, LongFunction<ResourceLimits> limits) {
+record SplitPolicy(
+        AutoSplitSettings settings, boolean movesLeaders, boolean grows, LongFunction<ResourceLimits> limits) {
     /** A shard is near its queue limit from this percentage on. */
     private static final int NEAR_LIMIT_PERCENT = 80;
 
@@ -79,7 +80,11 @@ record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, boolean gro
         var hasSpareNodes = cluster.usableNodes().size() > cluster.placement().copies();
         return shard.bytes()
                 .filter(bytes -> grows && hasSpareNodes && settings.bytes() > 0 && bytes >= settings.bytes())
-                .map(bytes -> new SplitNeed(shard, leader, Cause.SIZE, "it stores " + bytes + " bytes; split-bytes is " + settings.bytes()));
+                .map(bytes -> new SplitNeed(
+                        shard,
+                        leader,
+                        Cause.SIZE,
+                        "it stores " + bytes + " bytes; split-bytes is " + settings.bytes()));
     }
 
     private static Optional<SplitNeed> loadNeed(ClusterLoad cluster, String node) {

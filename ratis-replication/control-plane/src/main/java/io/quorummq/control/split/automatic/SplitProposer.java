@@ -88,7 +88,10 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
         }
         if (tenant.isSpread()) {
             var weights = part.names().stream().collect(Collectors.toMap(NameLoad::name, this::weight, Double::sum));
-            new RangeFinder(weights, Stream.concat(part.groups().stream(), part.busy().stream()).toList())
+            new RangeFinder(
+                            weights,
+                            Stream.concat(part.groups().stream(), part.busy().stream())
+                                    .toList())
                     .nearest(target, tenant.ranges().of(shard, tenant.shard()))
                     .ifPresent(range -> candidates.add(candidate(part, range)));
         }

@@ -55,7 +55,11 @@ final class AutoSplitSimulationTest {
         var hotRate = random.nextInt(4) == 0 ? 1000 : 0;
         var names = IntStream.range(0, count)
                 .mapToObj(n -> new NameLoad(
-                        tenant.name(), "q" + n, 1 + random.nextInt(queuesEach), n == 0 ? rateEach + hotRate : rateEach, 0))
+                        tenant.name(),
+                        "q" + n,
+                        1 + random.nextInt(queuesEach),
+                        n == 0 ? rateEach + hotRate : rateEach,
+                        0))
                 .toList();
         var logins = new ArrayList<Group>();
         for (var login = random.nextInt(4); login > 0; login--) {

@@ -111,7 +111,9 @@ final class SimulatedShards {
                         List.of()))
                 .filter(part -> !part.names().isEmpty())
                 .toList();
-        var measure = new LoadReporter.ProposalRequest(need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE, true).measure();
+        var measure = new LoadReporter.ProposalRequest(
+                        need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE, true)
+                .measure();
         return new SplitProposer(shard, parts, measure).propose(part -> Optional.empty());
     }
 
@@ -192,7 +194,13 @@ final class SimulatedShards {
             for (var shard = 0; shard < leaders.size(); shard++) {
                 if (leaders.get(shard).equals(node)) {
                     led.add(new LoadReport.ShardLoad(
-                            shard, queuesOn(shard), queuesMaxOn(node), connections, rates[shard], Optional.of(namesOn(shard).mapToLong(NameLoad::bytes).sum())));
+                            shard,
+                            queuesOn(shard),
+                            queuesMaxOn(node),
+                            connections,
+                            rates[shard],
+                            Optional.of(
+                                    namesOn(shard).mapToLong(NameLoad::bytes).sum())));
                     work += rates[shard];
                 } else if (holders.get(shard).contains(node)) {
                     work += rates[shard] / 5;

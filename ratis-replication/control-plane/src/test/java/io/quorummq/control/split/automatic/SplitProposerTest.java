@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.split.automatic;
 
-import java.util.stream.Collectors;
-import io.quorummq.control.split.automatic.SplitProposer.Measure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.SplitProposal;
+import io.quorummq.control.split.automatic.SplitProposer.Measure;
 import io.quorummq.control.split.automatic.SplitProposer.TenantPart;
 import io.quorummq.core.artemis.split.NameLoad;
 import io.quorummq.core.tenant.ConsumerLogins.Group;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -117,16 +117,19 @@ final class SplitProposerTest {
                 new Group("second", Optional.of("q05"), Set.of("q05", "q06", "q07")));
 
         for (var measure : Measure.values()) {
-            assertThat(propose(measure, new TenantPart(SPREAD, names, List.of(), shared)).obstacle())
+            assertThat(propose(measure, new TenantPart(SPREAD, names, List.of(), shared))
+                            .obstacle())
                     .contains("would add load", ": shared;", "quorummq credential add ID --near QUEUE");
         }
-        assertThat(propose(Measure.RATE, new TenantPart(SPREAD, names, List.of(), separate)).description())
+        assertThat(propose(Measure.RATE, new TenantPart(SPREAD, names, List.of(), separate))
+                        .description())
                 .isEqualTo("tenant acme (names from q05 onward)");
     }
 
     @Test
     void storedBytesAreDividedEvenly() {
-        assertThat(propose(Measure.SIZE, part(SPREAD, 100)).description()).isEqualTo("tenant acme (names from q68 to q98)");
+        assertThat(propose(Measure.SIZE, part(SPREAD, 100)).description())
+                .isEqualTo("tenant acme (names from q68 to q98)");
     }
 
     private static SplitProposal propose(Measure measure, TenantPart part) {

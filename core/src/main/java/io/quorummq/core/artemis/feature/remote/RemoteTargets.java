@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.feature.remote;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
-import io.quorummq.core.artemis.feature.outbox.SendTarget.Key;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
@@ -43,11 +42,11 @@ final class RemoteTargets {
     private final ProxyLinks links;
     private final Optional<Boolean> setting;
 
-    private final Map<Key, Copy> copies = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<SendTarget.Key, Copy> copies = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Copy> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<SendTarget.Key, Copy> eldest) {
             return size() > REMEMBERED_MAX;
         }
     });
@@ -70,7 +69,7 @@ final class RemoteTargets {
     }
 
     /** Rejects a message, or without one a producer whose destination is missing. */
-    void check(RemoteClient client, Key key, @Nullable Message message) throws Exception {
+    void check(RemoteClient client, SendTarget.Key key, @Nullable Message message) throws Exception {
         if (!isOn(client)) {
             return;
         }
@@ -94,7 +93,7 @@ final class RemoteTargets {
     }
 
     /** Returns the target if it is missing and cannot be created. */
-    Optional<SendTarget> findMissing(RemoteClient client, Key key) throws Exception {
+    Optional<SendTarget> findMissing(RemoteClient client, SendTarget.Key key) throws Exception {
         if (!isOn(client)
                 || Optional.ofNullable(recent(key))
                         .filter(copy -> !isMissing(copy.target()))
@@ -105,7 +104,7 @@ final class RemoteTargets {
     }
 
     /** Waits for the owner, because a half message that passed through an outbox would be delivered at once. */
-    boolean takesHalfMessages(RemoteClient client, Key key) throws Exception {
+    boolean takesHalfMessages(RemoteClient client, SendTarget.Key key) throws Exception {
         var copy = recent(key);
         if (copy != null && copy.target().takesHalfMessages()) {
             return true;
@@ -121,7 +120,7 @@ final class RemoteTargets {
                 && !client.isOnNetworkThread();
     }
 
-    private @Nullable Copy recent(Key key) {
+    private @Nullable Copy recent(SendTarget.Key key) {
         var copy = copies.get(key);
         if (copy == null || copy.isOlderThan(AGE_MAX)) {
             return null;
@@ -132,7 +131,7 @@ final class RemoteTargets {
         return copy;
     }
 
-    private CompletableFuture<Copy> fetch(Key key) {
+    private CompletableFuture<Copy> fetch(SendTarget.Key key) {
         var address = CompositeAddress.extractAddressName(key.address()).toString();
         var earlier = copies.get(key);
         var admitted = earlier == null ? new AtomicLong() : earlier.pending();
@@ -150,7 +149,7 @@ final class RemoteTargets {
                 });
     }
 
-    private int shardOf(Key key) {
+    private int shardOf(SendTarget.Key key) {
         return context.owners().shardOf(key.address().toString());
     }
 

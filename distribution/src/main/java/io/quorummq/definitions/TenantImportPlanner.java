@@ -34,7 +34,7 @@ record TenantImportPlanner(DefinitionsImport plan) {
         var before = present == null
                 ? Definition.of(DefinitionSection.TENANTS, named).withDefaults(NO_LIMITS)
                 : present;
-        var changed = tenant.differences(before.withDefaults(Map.of("spread", false)));
+        var changed = tenant.differences(before);
         if (!changed.isEmpty()) {
             plan.call(
                     ImportPhase.TENANTS,

@@ -11,6 +11,7 @@ import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -74,7 +75,16 @@ final class AutoSplitTest {
                             "$0<property key='split-queues' value='40'/><property key='split-check-seconds' value='1'/>"
                                     + "<property key='split-spreads-tenants' value='" + spreads + "'/>");
             cluster.start("n1");
-            cluster.command("tenant", "set", "default", "spread=0");
+            assertThat(cluster.command("definitions", "export")).doesNotContain("spread");
+            var file = Files.writeString(
+                    directory.resolve("whole.json"),
+                    "{\"format\": 1, \"tenants\": [{\"tenantName\": \"default\", \"spread\": false}]}");
+            assertThat(cluster.command("definitions", "import", file.toString()))
+                    .contains("spread=");
+            assertThat(cluster.command("definitions", "import", file.toString()))
+                    .doesNotContain("spread=");
+            assertThat(cluster.command("definitions", "export", "--all-tenants"))
+                    .contains("\"spread\"");
             send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
 
             assertThat(awaitPlan(cluster, reason)).contains("quorummq tenant set default spread=1");

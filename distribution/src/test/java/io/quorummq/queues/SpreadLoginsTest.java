@@ -25,6 +25,7 @@ import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,8 @@ import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ClientSession.QueueQuery;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
@@ -49,6 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -60,6 +64,7 @@ final class SpreadLoginsTest {
     private static final Credential NEAR = new Credential("near", "key");
     private static final Credential HOME = new Credential("home", "key");
     private static final Credential ACME = new Credential("acme", "key");
+    private static final Credential ACME_NEAR = new Credential("acme-near", "key");
     private static final Credential SENDER = new Credential("sender", "key");
     private static final String ADMIN = "--role=quorummq-admin";
     private static final String ROLES = """
@@ -84,6 +89,7 @@ final class SpreadLoginsTest {
         cluster.command("credential", "add", "near", "--secret-key=key", ADMIN, "--near=orders");
         cluster.command("credential", "add", "home", "--secret-key=key", ADMIN);
         cluster.command("credential", "add", "acme", "--secret-key=key", ADMIN, "--tenant=acme");
+        cluster.command("credential", "add", "acme-near", "--secret-key=key", ADMIN, "--tenant=acme", "--near=orders");
         cluster.command("credential", "add", "sender", "--secret-key=key", "--role=sender");
         for (var client : List.of("core", "openwire")) {
             listen(client, NEAR, "orders-followed-" + client);
@@ -151,13 +157,13 @@ final class SpreadLoginsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"core", "amqp", "openwire"})
-    void replyReachesATemporaryQueueOrTopicOfAnotherShard(String client) throws JMSException {
-        try (var home = connect(client, HOME);
-                var near = connect(client, NEAR)) {
+    @CsvSource({"core, ''", "amqp, ''", "openwire, ''", "openwire, acme."})
+    void replyReachesATemporaryQueueOrTopicOfAnotherShard(String client, String tenant) throws JMSException {
+        try (var home = connect(client, tenant.isEmpty() ? HOME : ACME);
+                var near = connect(client, tenant.isEmpty() ? NEAR : ACME_NEAR)) {
             var asking = home.createSession(false, Session.AUTO_ACKNOWLEDGE);
             var replying = near.createSession(false, Session.AUTO_ACKNOWLEDGE);
-            var queue = asking.createQueue("orders-requests-" + client);
+            var queue = asking.createQueue(tenant + "orders-requests-" + client);
             var requests = replying.createConsumer(queue);
             for (var replyTo : List.<Destination>of(asking.createTemporaryQueue(), asking.createTemporaryTopic())) {
                 var replies = asking.createConsumer(replyTo);
@@ -310,6 +316,25 @@ final class SpreadLoginsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"not-created", "orders-not-created"})
+    void openWireProducersLearnThatTheyMayNotCreateTheirQueue(String name) throws JMSException {
+        var factory =
+                ClassicClient.at("tcp://127.0.0.1:" + port() + "?jms.watchTopicAdvisories=false&jms.sendTimeout=20000");
+        try (var connection = factory.createConnection(SENDER.secretId(), SENDER.secretKey())) {
+            var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            var queue = session.createQueue(name);
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(() -> session.createProducer(queue))
+                            .isInstanceOf(JMSSecurityException.class));
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> session.createProducer(null).send(queue, session.createMessage()))
+                            .isInstanceOf(JMSSecurityException.class));
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"core", "openwire"})
     void loginsOfTwoShardsAreTwoResourceManagers(String client) throws Exception {
         var url = "tcp://127.0.0.1:" + port();
@@ -407,6 +432,26 @@ final class SpreadLoginsTest {
                 assertThat(second.bodies(1)).containsExactly("new");
             }
             assertThat(live.bodies(2)).containsExactly("kept", "new");
+        }
+    }
+
+    @Test
+    void stompClientThatLeavesAtOnceHasItsFramesHandledAndItsSessionClosed() throws Exception {
+        try (var stomp = stomp(HOME, "heart-beat:600000,0")) {
+            stomp.writeRaw(
+                    StompTestClient.frame("SUBSCRIBE id:1 destination:/queue/orders-left ack:client", ""),
+                    StompTestClient.frame("SEND destination:/queue/orders-left", "last words"));
+        }
+
+        try (var connection = connect("core", NEAR)) {
+            var session = connection.createSession();
+            var core = ((ActiveMQSession) session).getCoreSession();
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(core.queueQuery(SimpleString.of("orders-left")))
+                            .extracting(QueueQuery::getMessageCount, QueueQuery::getConsumerCount)
+                            .containsExactly(1L, 0));
+            assertThat(text(session.createConsumer(session.createQueue("orders-left"))))
+                    .isEqualTo("last words");
         }
     }
 

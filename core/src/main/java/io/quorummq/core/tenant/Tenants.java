@@ -74,6 +74,12 @@ public interface Tenants {
     /**
      * A tenant's current usage of every quota except the rates, and how many requests its rate limits have rejected
      * since this node became the leader.
+     *
+     * @param isKeptWhole whether an operator has {@linkplain #forbidSpreading forbidden} automatic splits to spread it
      */
-    record TenantStatistics(Tenant tenant, Map<Quota, Long> used, long messages, long throttled) {}
+    record TenantStatistics(Tenant tenant, Map<Quota, Long> used, long messages, long throttled, boolean isKeptWhole) {
+        public TenantStatistics(Tenant tenant, Map<Quota, Long> used, long messages, long throttled) {
+            this(tenant, used, messages, throttled, false);
+        }
+    }
 }

@@ -50,8 +50,8 @@ public final class DescribeTenants implements Action {
         if (unavailable.contains(statistics.tenant().shard())) {
             return members.flag("unavailable", true);
         }
-        if (statistics.tenant().isSpread()) {
-            members.put("spread", 1);
+        if (statistics.tenant().isSpread() || statistics.isKeptWhole()) {
+            members.put("spread", statistics.isKeptWhole() ? 0 : 1);
         }
         members.put("messages", statistics.messages());
         statistics.used().forEach((quota, used) -> members.put(quota.noun(), used));

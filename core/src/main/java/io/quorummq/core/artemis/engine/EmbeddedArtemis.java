@@ -38,6 +38,7 @@ import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
+import io.quorummq.core.artemis.protocol.session.OpenWireTemporaryLookup;
 import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
 import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
@@ -373,6 +374,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        new OpenWireTemporaryLookup(server, remote())
+                .interceptor()
+                .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireBranches.interceptor(server).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireAck.splitter().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);

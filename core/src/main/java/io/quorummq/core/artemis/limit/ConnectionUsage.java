@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.netty.channel.Channel;
+import io.quorummq.core.artemis.connection.flow.OffloadedInput;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -156,11 +157,12 @@ public final class ConnectionUsage {
         return error;
     }
 
-    /** Runs the action once when the connection has closed, or at once if it is closed already. */
+    /** Runs the action once when the connection has closed and its last input has been handled, which may be at once. */
     public void whenClosed(Runnable action) {
         var channel = channel();
         if (channel.isPresent()) {
-            var unused = channel.get().closeFuture().addListener(closed -> action.run());
+            var unused =
+                    channel.get().closeFuture().addListener(closed -> OffloadedInput.afterInput(channel.get(), action));
         } else {
             var isDone = new AtomicBoolean();
             connection.addCloseListener(() -> {

@@ -105,7 +105,7 @@ public record ArtemisTenants(
                 .toList();
     }
 
-    private static TenantStatistics statisticsOf(TenantUsage usage, TenantResources holdings) {
+    private TenantStatistics statisticsOf(TenantUsage usage, TenantResources holdings) {
         var used = new EnumMap<Quota, Long>(Quota.class);
         used.put(Quota.QUEUES, holdings.queues());
         used.put(Quota.TOPICS, holdings.topics());
@@ -114,7 +114,11 @@ public record ArtemisTenants(
         used.put(Quota.LEASED, usage.hidden().leased());
         used.put(Quota.DELAYED, usage.delayed());
         return new TenantStatistics(
-                usage.tenant(), used, holdings.messages(), usage.rate().rejectedCount());
+                usage.tenant(),
+                used,
+                holdings.messages(),
+                usage.rate().rejectedCount(),
+                spreadObstacles.isForbidden(usage.tenant()));
     }
 
     @Override

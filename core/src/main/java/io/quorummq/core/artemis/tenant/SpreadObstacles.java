@@ -177,6 +177,10 @@ public final class SpreadObstacles
         }
     }
 
+    boolean isForbidden(Tenant tenant) {
+        return !tenant.isSpread() && seenMillis.containsKey(keyOf(tenant, Kind.OPERATOR));
+    }
+
     /** Describes why an automatic split must not spread the tenant, if there is a reason. */
     public Optional<String> of(TenantName name) {
         observeLastingUses();
@@ -219,7 +223,7 @@ public final class SpreadObstacles
                 .collect(Collectors.toSet());
         var areReadable = tenants.usages().values().stream()
                 .noneMatch(usage -> usage.tenant().isUnreadable());
-        for (var entry : seenMillis.entrySet()) {
+        for (var entry : Map.copyOf(seenMillis).entrySet()) {
             // A tenant whose record is unreadable has no creation time.
             var isDeleted = !current.contains(entry.getKey()) && areReadable;
             if (writer != null && (isDeleted || !isRecent(entry.getValue()))) {

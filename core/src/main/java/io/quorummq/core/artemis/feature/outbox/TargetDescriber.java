@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.send.ClientSend;
 import io.quorummq.core.queue.QueueAttribute;
 import java.util.Optional;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.utils.CompositeAddress;
@@ -28,24 +29,24 @@ record TargetDescriber(ActiveMQServer server, EngineContext context, Destination
             destination = destinations.preview(key);
         } catch (NotStoredException e) {
             var state = e.isDenial() ? State.DENIED : State.MISSING;
-            return e.isPermanent()
-                    ? rejecting(state, "cannot send to " + key.address() + ": " + e.reason(), hasAddress)
+            // An MQTT publisher is not told of a missing topic on its own shard either.
+            return e.isPermanent() && (e.isDenial() || !key.isMqtt())
+                    ? new SendTarget(
+                            state,
+                            "cannot send to " + key.address() + ": " + e.reason(),
+                            hasAddress,
+                            Optional.empty(),
+                            0,
+                            false)
                     : SendTarget.UNKNOWN;
-        }
-        var paging = server.getPagingManager();
-        if (paging.isDiskFull()) {
-            return rejecting(State.FULL, "the disk of the shard that has " + address + " is full", hasAddress);
-        }
-        var pages = hasAddress ? paging.getPageStore(address) : null;
-        if (pages != null && pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.FAIL && pages.isFull()) {
-            return rejecting(State.FULL, "address " + address + " is full", true);
         }
         var queue = new QueueLookup(server, context.queues())
                 .queueAt(key.address())
                 .filter(found -> destination.routing() == null || destination.routing() == found.getRoutingType());
+        var full = whyFull(address, hasAddress);
         return new SendTarget(
-                State.OPEN,
-                "",
+                full.isPresent() ? State.FULL : State.OPEN,
+                full.orElse(""),
                 hasAddress,
                 queue.flatMap(ClientSend::rulesOf),
                 queue.map(GateQueue::getMessageCount).orElse(0L),
@@ -54,7 +55,13 @@ record TargetDescriber(ActiveMQServer server, EngineContext context, Destination
                         .isPresent());
     }
 
-    private static SendTarget rejecting(State state, String reason, boolean hasAddress) {
-        return new SendTarget(state, reason, hasAddress, Optional.empty(), 0, false);
+    private Optional<String> whyFull(SimpleString address, boolean exists) throws Exception {
+        var paging = server.getPagingManager();
+        if (paging.isDiskFull()) {
+            return Optional.of("the disk of the shard that has " + address + " is full");
+        }
+        return Optional.ofNullable(exists ? paging.getPageStore(address) : null)
+                .filter(pages -> pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.FAIL && pages.isFull())
+                .map(pages -> "address " + address + " is full");
     }
 }

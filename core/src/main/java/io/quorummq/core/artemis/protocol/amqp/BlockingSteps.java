@@ -2,10 +2,10 @@
 package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.thread.BackgroundTasks;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * connection handles no event meanwhile, which keeps the order of its frames.
  */
 final class BlockingSteps implements EventHandler {
+    /** The index of this class among the reasons why a channel is not writable. */
+    private static final int WRITABILITY = 7;
+
     private final AMQPConnectionContext connection;
-    private final Set<ReadyListener> heldConsumers = ConcurrentHashMap.newKeySet();
-    private volatile boolean isOutputHeld;
+    private boolean isOutputHeld;
 
     /** A link initializer whose first part may block. */
     record Initializer(AMQPSessionContext session, RunnableEx prepare, Runnable open) implements Runnable {
@@ -78,7 +80,7 @@ final class BlockingSteps implements EventHandler {
      * @param then gets the step's failure, or null, on the network thread
      */
     void suspend(CompletableFuture<?> step, boolean holdsOutput, Consumer<@Nullable Throwable> then) {
-        isOutputHeld = holdsOutput;
+        holdOutput(holdsOutput);
         connection.disableAutoRead();
         BackgroundTasks.whenDone(
                 step,
@@ -86,30 +88,23 @@ final class BlockingSteps implements EventHandler {
                     try {
                         then.accept(failure);
                     } finally {
-                        resume();
+                        holdOutput(false);
+                        connection.enableAutoRead();
                     }
                 }));
     }
 
-    private void resume() {
-        isOutputHeld = false;
-        for (var consumer : heldConsumers) {
-            heldConsumers.remove(consumer);
-            consumer.readyForWriting();
+    /** Also makes the channel unwritable, so that deliveries wait as they do for a slow client. */
+    private void holdOutput(boolean holds) {
+        isOutputHeld = holds;
+        if (connection.getConnectionCallback().getTransportConnection() instanceof NettyConnection netty) {
+            Optional.ofNullable(netty.getChannel().unsafe().outboundBuffer())
+                    .ifPresent(output -> output.setUserDefinedWritability(WRITABILITY, !holds));
         }
-        connection.enableAutoRead();
     }
 
     @Override
     public boolean flowControl(ReadyListener ofHandler) {
-        return !isOutputHeld;
-    }
-
-    /** Returns whether a message would be written now. If it would not, the listener is called when it would. */
-    boolean isWritable(ReadyListener consumer) {
-        if (isOutputHeld) {
-            heldConsumers.add(consumer);
-        }
         return !isOutputHeld;
     }
 }

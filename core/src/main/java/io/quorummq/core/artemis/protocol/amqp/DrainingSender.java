@@ -20,7 +20,6 @@ import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
-import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
 import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Modified;
 import org.apache.qpid.proton.amqp.messaging.Rejected;
@@ -47,7 +46,6 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final @Nullable SuspendingController suspending;
-    private final ReadyListener resumeDelivery = () -> getBrokerConsumer().promptDelivery();
     private final SettledAckBatcher acks;
     private final QpidJmsOutcomes qpid;
     private boolean isAnswerAwaited;
@@ -243,6 +241,6 @@ final class DrainingSender extends ProtonServerSenderContext {
     @Override
     public boolean hasCredits() {
         isMoreLikely = true;
-        return super.hasCredits() && (suspending == null || suspending.isWritable(resumeDelivery));
+        return super.hasCredits();
     }
 }

@@ -9,7 +9,6 @@ import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFound
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.DefaultSenderController;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
-import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
 import org.apache.qpid.proton.amqp.transport.AmqpError;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.Sender;
@@ -70,9 +69,5 @@ final class SuspendingController extends DefaultSenderController {
         return new ErrorCondition(
                 error instanceof ActiveMQAMQPException amqp ? amqp.getAmqpError() : kind,
                 "Error on link close: " + Objects.requireNonNullElse(error.getMessage(), error.toString()));
-    }
-
-    boolean isWritable(ReadyListener whenWritable) {
-        return steps.isWritable(whenWritable);
     }
 }

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -61,5 +62,11 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
     @Override
     public boolean rejectsSendsInFailedTransaction() {
         return false;
+    }
+
+    /** By default, a client waits only for the response to a persistent message. */
+    @Override
+    public boolean reportsRejection(Message message) {
+        return message.isDurable();
     }
 }

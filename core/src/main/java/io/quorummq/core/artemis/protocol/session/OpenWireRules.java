@@ -16,6 +16,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
 
 /** The special cases of OpenWire. They use reflection, because this module does not depend on the OpenWire classes. */
 record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingConnection connection)
@@ -27,6 +28,36 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
             names.remote().ifPresent(others -> others.expectConsumerOf(queue));
         }
         rejectNamesakeOfVirtualTopicQueue(queue);
+        var others = names.remote()
+                .filter(any ->
+                        names.security().owners().isRemote(queue.getAddress().toString()));
+        if (others.isPresent() && !queue.isFqqn() && isNamed(lastCommand(), "ProducerInfo")) {
+            var sends = others.get().sends();
+            sends.check(sends.to(queue.getAddress(), queue.getRoutingType(), true), null);
+        }
+    }
+
+    /** Artemis has taken over the response to a send by then, and would never send the error. */
+    @Override
+    public void onAutoCreateFailure() throws ReflectiveOperationException {
+        if (!(connection instanceof DelegatedLogin)) {
+            var context = call(connection, "getContext");
+            context.getClass().getMethod("setDontSendReponse", boolean.class).invoke(context, false);
+        }
+    }
+
+    @Override
+    public boolean reportsRejection(Message message) throws ReflectiveOperationException {
+        var command = lastCommand();
+        return command != null && (boolean) call(command, "isResponseRequired");
+    }
+
+    private @Nullable Object lastCommand() throws ReflectiveOperationException {
+        return call(call(connection, "getContext"), "getLastCommand");
+    }
+
+    private static boolean isNamed(@Nullable Object command, String type) {
+        return command != null && command.getClass().getSimpleName().equals(type);
     }
 
     @Override
@@ -100,9 +131,9 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
         if (connection instanceof DelegatedLogin) {
             return requested; // The client's own shard has chosen it.
         }
-        var command = call(call(connection, "getContext"), "getLastCommand");
+        var command = lastCommand();
         var isExclusive = command != null
-                && command.getClass().getSimpleName().equals("ConsumerInfo")
+                && isNamed(command, "ConsumerInfo")
                 && (boolean) call(command, "isExclusive")
                 && (boolean) call(call(command, "getDestination"), "isQueue");
         return isExclusive ? ExclusiveConsumers.priority((byte) requested) : requested;

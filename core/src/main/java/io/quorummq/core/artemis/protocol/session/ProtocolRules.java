@@ -48,6 +48,14 @@ interface ProtocolRules {
         throw notFound;
     }
 
+    /** Called when a destination is missing and has not been auto-created, whatever the reason. */
+    default void onAutoCreateFailure() throws ReflectiveOperationException {}
+
+    /** Returns whether the producer would learn that this message, which is in no transaction, was rejected. */
+    default boolean reportsRejection(Message message) throws ReflectiveOperationException {
+        return true;
+    }
+
     /** Called when a queue is not auto-created because it belongs to another shard. */
     default void onRemoteAutoCreate(QueueConfiguration queue) throws Exception {}
 

@@ -4,11 +4,14 @@ package io.quorummq.core.artemis.protocol.session;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
+import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.concurrent.Callable;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -121,6 +124,7 @@ record SessionQueueRules(
             var created = make.call();
             if (created instanceof Queue queue) {
                 admission.wildcardQueues().afterCreate(session, queue);
+                deleteIfOrphaned(queue);
             }
             return created;
         } catch (CmqException tooMany) {
@@ -135,5 +139,44 @@ record SessionQueueRules(
 
     TemporaryQueueCreationPolicy temporaryQueues() {
         return new TemporaryQueueCreationPolicy(server, admission.security(), session);
+    }
+
+    /** A connection that has failed during the creation of its temporary queue has already run its cleanup. */
+    private void deleteIfOrphaned(Queue queue) throws Exception {
+        if (queue.isTemporary()
+                && session.getRemotingConnection().isDestroyed()
+                && server.locateQueue(queue.getName()) != null) {
+            server.destroyQueue(queue.getName(), null, false);
+        }
+    }
+
+    /** Lets Artemis auto-create a destination, unless it is hidden or belongs to another shard. */
+    AutoCreateResult autoCreate(QueueConfiguration queue, Callable<AutoCreateResult> artemis) throws Exception {
+        var result = AutoCreateResult.NOT_FOUND;
+        try {
+            result = createIfOwn(queue, artemis);
+            return result;
+        } finally {
+            if (result == AutoCreateResult.NOT_FOUND) {
+                shardRules.protocol().onAutoCreateFailure();
+            }
+        }
+    }
+
+    private AutoCreateResult createIfOwn(QueueConfiguration queue, Callable<AutoCreateResult> artemis)
+            throws Exception {
+        checkName(queue.getAddress());
+        var address = names.resolveAddress(queue.getAddress());
+        if (shardRules.isRemoteTemporary(address.name(), queue.isTemporary())
+                || (!queue.isTemporary() && (address instanceof Remote || shardRules.isForwarded(address)))) {
+            // A producer needs nothing on this shard, and the owner creates a consumer's queue.
+            shardRules.protocol().onRemoteAutoCreate(queue);
+            return AutoCreateResult.EXISTED;
+        }
+        var mayBeClaimed = queue.isTemporary()
+                && TenantResolver.isGeneratedName(queue.getAddress().toString());
+        return address instanceof Hidden && !mayBeClaimed
+                ? shardRules.protocol().rejectAutoCreate(names.notFoundError(queue.getAddress()))
+                : artemis.call();
     }
 }

@@ -150,6 +150,7 @@ record SessionSendRules(
             @Nullable Transaction tx, RemoteSends others, SendTarget.Key destination, Message message)
             throws Exception {
         var address = destination.address();
+        var isInTransaction = tx != null && !session.commitsEachSend();
         var isHalf = destination.routing() != RoutingType.MULTICAST
                 && JmsHalfMessageHandler.hasStep(message)
                 && others.takesHalfMessages(destination);
@@ -158,9 +159,10 @@ record SessionSendRules(
         }
         try {
             if (isHalf) {
-                admission.halfMessages().check(session, message, tx != null && !session.commitsEachSend());
+                admission.halfMessages().check(session, message, isInTransaction);
                 others.sendHalfMessage(address, message);
-            } else {
+            } else if (isInTransaction || shardRules.protocol().reportsRejection(message)) {
+                // Otherwise the owner keeps the message, in its queue or as a dead letter.
                 others.check(destination, message);
             }
             return !isHalf;

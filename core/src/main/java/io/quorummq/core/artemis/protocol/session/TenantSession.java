@@ -20,7 +20,6 @@ import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.security.xa.SessionResourceManager;
 import io.quorummq.core.artemis.security.xa.XaErrors;
-import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
@@ -246,19 +245,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public AutoCreateResult checkAutoCreate(QueueConfiguration queue) throws Exception {
-        queueRules.checkName(queue.getAddress());
-        var address = names.resolveAddress(queue.getAddress());
-        if (shardRules.isRemoteTemporary(address.name(), queue.isTemporary())
-                || (!queue.isTemporary() && (address instanceof Remote || shardRules.isForwarded(address)))) {
-            // A producer needs nothing on this shard, and the owner creates a consumer's queue.
-            protocol.onRemoteAutoCreate(queue);
-            return AutoCreateResult.EXISTED;
-        }
-        var mayBeClaimed = queue.isTemporary()
-                && TenantResolver.isGeneratedName(queue.getAddress().toString());
-        return address instanceof Hidden && !mayBeClaimed
-                ? protocol.rejectAutoCreate(names.notFoundError(queue.getAddress()))
-                : super.checkAutoCreate(queueRules.withTenantPrefix(queue));
+        return queueRules.autoCreate(queue, () -> super.checkAutoCreate(queueRules.withTenantPrefix(queue)));
     }
 
     @Override

@@ -89,19 +89,27 @@ public record SessionResourceManager(
         var prepared = Optional.ofNullable(peek(xid)).filter(tx -> tx.getState() == State.PREPARED);
         var parts = prepared.flatMap(RemoteBranches::of).orElse(null);
         var tx = parts != null && parts.contradict(commits) ? engine.removeTransaction(xid, connection) : null;
-        if (tx == null) {
-            return;
+        if (tx != null) {
+            // Artemis has no record for a mixed outcome, so one of each kind stands for it.
+            for (var isCommit : List.of(true, false)) {
+                engine.putHeuristicCompletion(storage.storeHeuristicCompletion(xid, isCommit), xid, isCommit);
+            }
+            if (commits) {
+                tx.commit(false);
+            } else {
+                tx.rollback();
+            }
         }
-        engine.putHeuristicCompletion(storage.storeHeuristicCompletion(xid, !commits), xid, !commits);
-        if (commits) {
-            tx.commit(false);
-        } else {
-            tx.rollback();
+        if (tx != null || (prepared.isEmpty() && isMixed(xid))) {
+            throw new ActiveMQXAException(
+                    XAException.XA_HEURMIX,
+                    "An operator has given the part of branch " + xid + " on another shard the other outcome");
         }
-        throw new ActiveMQXAException(
-                XAException.XA_HEURMIX,
-                "An operator has " + (commits ? "rolled back" : "committed") + " the part of branch " + xid
-                        + " on another shard");
+    }
+
+    private boolean isMixed(Xid xid) {
+        return engine.getHeuristicCommittedTransactions().contains(xid)
+                && engine.getHeuristicRolledbackTransactions().contains(xid);
     }
 
     /** Returns a branch without holding the response. A commit or rollback that waited for the prepare would wait for itself. */
@@ -164,9 +172,20 @@ public record SessionResourceManager(
         if (id < 0) {
             answers.holdUntilEarlierWritesDurable();
         } else {
+            forgetFurtherRecords(xid);
             owners.forget(xid);
         }
         return id;
+    }
+
+    private void forgetFurtherRecords(Xid xid) {
+        try {
+            for (long id; (id = engine.removeHeuristicCompletion(xid)) >= 0; ) {
+                storage.deleteHeuristicCompletion(id);
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to forget the mixed outcome of branch " + xid, e);
+        }
     }
 
     @Override

@@ -267,7 +267,7 @@ final class RemoteFailuresTest {
             assertThatThrownBy(() -> resource.commit(xid, false))
                     .hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURMIX);
             assertThatThrownBy(() -> resource.commit(xid, false))
-                    .hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURRB);
+                    .hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURMIX);
             resource.forget(xid);
             assertThat(resource.recover(XAResource.TMSTARTRSCAN)).isEmpty();
         }

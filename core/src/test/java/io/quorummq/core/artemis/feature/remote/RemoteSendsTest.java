@@ -15,6 +15,7 @@ import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
@@ -35,8 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a send to another shard fails, or becomes a half message, as a local one does. */
 final class RemoteSendsTest {
-    private static final String DECLARED_ONLY = """
+    private static final String SETTINGS = """
             <address-setting match="*.declared.#"><auto-create-queues>false</auto-create-queues></address-setting>
+            <address-setting match="*.limited.#"><max-size-bytes>1000</max-size-bytes><address-full-policy>FAIL</address-full-policy></address-setting>
             </address-settings>""";
 
     private static LinkedShards shards;
@@ -45,7 +47,7 @@ final class RemoteSendsTest {
     static void start(@TempDir Path directory) throws Exception {
         shards = LinkedShards.start(
                 directory,
-                home -> TestEngine.withBrokerXml(home, xml -> xml.replace("</address-settings>", DECLARED_ONLY)),
+                home -> TestEngine.withBrokerXml(home, xml -> xml.replace("</address-settings>", SETTINGS)),
                 "far");
     }
 
@@ -149,6 +151,18 @@ final class RemoteSendsTest {
     }
 
     @Test
+    void messageWhoseProducerWouldMissTheErrorIsKeptAsADeadLetter() throws Exception {
+        shards.shard(1).create("far-unheard", TestQueueAttributes.maxMessageBytes(1024));
+        try (var connection = connect("core")) {
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue("far-unheard"));
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            producer.send(session.createTextMessage("x".repeat(2000)));
+        }
+        assertThat(shards.shard(0).take("DLQ", 1)).contains("x".repeat(2000));
+    }
+
+    @Test
     void upgradedClusterKeepsDeadLettering() throws Exception {
         shards.shard(0).upgradedFrom(FeatureLevel.REMOTE_CONSUMERS);
         try (var connection = connect("core")) {
@@ -192,6 +206,26 @@ final class RemoteSendsTest {
                     .hasMessageContaining("has not been committed or rolled back yet");
         }
         assertThat(shards.shard(1).take(name, 2)).containsExactly("id0", "id2");
+    }
+
+    @Test
+    void halfMessageForAFullAddressIsNotForwardedAsAnOrdinaryOne() throws Exception {
+        var name = "far.limited.half";
+        shards.shard(1)
+                .create(
+                        name,
+                        AttributeChanges.none()
+                                .with(QueueAttribute.TRANSACTION, 1)
+                                .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT));
+        shards.shard(1).sendTo(name, "x".repeat(2000), Duration.ZERO);
+        shards.shard(0).upgradedFrom(FeatureLevel.REMOTE_CONSUMERS);
+        try (var connection = connect("core")) {
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue(name));
+
+            assertThatThrownBy(() -> producer.send(request(session, "rollback", "unknown")))
+                    .hasMessageContaining("has not been committed or rolled back yet");
+        }
     }
 
     private static Message request(Session session, String step, String id) throws JMSException {

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.remote;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventually;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.LinkedShards;
@@ -18,8 +19,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,6 +120,36 @@ final class SilentShardTest {
             assertThat(closed).succeedsWithin(PATIENCE);
             assertThat(shards.shard(1).server().locateQueue(queue.getName())).isNull();
         }
+    }
+
+    @Test
+    void subscriptionEndsWithAConnectionThatFailsWhileItIsBeingCreated() throws Exception {
+        var server = shards.shard(0).server();
+        var created = new CountDownLatch(1);
+        server.registerBrokerPlugin(new ActiveMQServerQueuePlugin() {
+            @Override
+            public void beforeCreateQueue(QueueConfiguration queue) {
+                server.getRemotingService()
+                        .getConnections()
+                        .forEach(client -> client.fail(new ActiveMQException("lost")));
+                eventually(() ->
+                        assertThat(server.getRemotingService().getConnections()).isEmpty());
+            }
+
+            @Override
+            public void afterCreateQueue(Queue queue) {
+                created.countDown();
+            }
+        });
+        try (var connection = shards.shard(0).amqp()) {
+            var session = connection.createSession();
+            assertThatThrownBy(() -> session.createConsumer(session.createTopic("news")))
+                    .isInstanceOf(JMSException.class);
+        }
+
+        assertThat(created.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        eventually(() -> assertThat(server.getPostOffice().listQueuesForAddress(SimpleString.of("news")))
+                .isEmpty());
     }
 
     @Test

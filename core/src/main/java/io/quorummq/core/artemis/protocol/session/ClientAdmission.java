@@ -179,9 +179,9 @@ public final class ClientAdmission {
             wildcardQueues.deleteIfUnused(session, address);
             if (security.owners().isRemote(address.toString())) {
                 // Artemis rejects only a message that it routes on this shard.
-                throw new SendRejectedException(ActiveMQMessageBundle.BUNDLE
+                throw new SendRejectedException(String.valueOf(ActiveMQMessageBundle.BUNDLE
                         .wildcardOnProducerNotSupported(address.toString())
-                        .getMessage());
+                        .getMessage()));
             }
         }
         policy.check(SendPath.CLIENT_SESSION, new ClientSend(session, tx, message, address, queue, context.clock()));

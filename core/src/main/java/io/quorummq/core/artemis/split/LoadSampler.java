@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.Message;
@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  * and at a small share of the sends.
  */
 public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerConsumerPlugin {
-    private static final int SAMPLED_ONE_IN = 16;
+    /** Fibonacci hashing picks the sends to look at. Every 16th would miss queues that a producer serves in turn. */
+    private static final int FIBONACCI = 0x9E3779B9;
+
+    private static final int SAMPLED_BITS = 4;
     private static final int USES_MAX = 100_000;
 
     /** Connections with fewer messages per second in total add no load worth avoiding when they reach another shard. */
@@ -49,6 +52,7 @@ public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerCo
     private final Credentials credentials;
     private final DeferredQueues deferred;
     private final LongSupplier nanoTicker;
+    private final AtomicInteger sends = new AtomicInteger();
     private Map<SimpleString, Long> counts = Map.of();
     private Map<SimpleString, Double> rates = Map.of();
     private long sampledAt;
@@ -103,7 +107,7 @@ public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerCo
 
     @Override
     public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
-        if (ThreadLocalRandom.current().nextInt(SAMPLED_ONE_IN) == 0) {
+        if (Integer.numberOfLeadingZeros(sends.incrementAndGet() * FIBONACCI) >= SAMPLED_BITS) {
             note(session, CompositeAddress.extractAddressName(address));
         }
     }

@@ -173,29 +173,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server, security.owners(), context.totals(), limits.queues(), queues.deferred(), unreadable);
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
         var delivery = new DeliverySettings(server, context.level(), unreadable);
-        var spreadObstacles = new SpreadObstacles(
-                server,
-                tenants,
-                unreadable,
-                accounts,
-                () -> context.part(OutboxEngine.class).messageBytesMax(),
-                context.clock(),
-                context.level());
+        var spreadObstacles = spreadObstacles(tenants);
         var lists = new CatalogLists(server, accounts, authorization::isEnforced);
         security.owners().afterChange(lists::invalidate);
         return List.of(
                 limits,
                 tenants,
                 new DisabledRoutes(server, unreadable),
-                new ConsumerTracker(
-                        server,
-                        tenants,
-                        unreadable,
-                        accounts,
-                        () -> context.part(MqttEngine.class).sessionOwners(),
-                        context.clock(),
-                        context.level(),
-                        () -> remote().isEnabled()),
+                consumerTracker(tenants),
                 spreadObstacles,
                 new SplitCheck(
                         server,
@@ -248,6 +233,29 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         settings.checksRemoteSends()),
                 new ForeignAddressGuard(server, security.owners()),
                 new ConfigurationReloader(server, context, authorization, configuration));
+    }
+
+    private ConsumerTracker consumerTracker(TenantEngine tenants) {
+        return new ConsumerTracker(
+                server,
+                tenants,
+                context.unreadableItems(),
+                security.accounts(),
+                () -> context.part(MqttEngine.class).sessionOwners(),
+                context.clock(),
+                context.level(),
+                () -> remote().isEnabled());
+    }
+
+    private SpreadObstacles spreadObstacles(TenantEngine tenants) {
+        return new SpreadObstacles(
+                server,
+                tenants,
+                context.unreadableItems(),
+                security.accounts(),
+                () -> context.part(OutboxEngine.class).messageBytesMax(),
+                context.clock(),
+                context.level());
     }
 
     /** Returns the plugins that enforce rules on clients independently of the engine's parts. */

@@ -222,8 +222,10 @@ final class ProxyFeed {
     }
 
     void onEndOfQueue(Attachment source, int recalls) {
-        execute(() -> source.onEndOfQueue(recalls));
-        prompt();
+        execute(() -> {
+            source.onEndOfQueue(recalls);
+            prompt(); // From outside this task, a prompt that is already pending would absorb it and run first.
+        });
     }
 
     void onLinkLost(Attachment source) {

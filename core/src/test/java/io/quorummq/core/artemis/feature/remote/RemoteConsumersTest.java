@@ -26,23 +26,30 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
+import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -570,6 +577,73 @@ public final class RemoteConsumersTest {
             assertThat(failure).succeedsWithin(Duration.ofMillis(WAIT_MILLIS));
         }
         eventually(() -> assertThat(shards.shard(1).counts("far.held").active()).isOne());
+    }
+
+    @Test
+    void browserEndsWhenTheEndOfItsQueueArrivesBehindAPendingPrompt() throws Exception {
+        var ends = new Semaphore(0);
+        var callback = (SessionCallback) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SessionCallback.class}, (proxy, method, arguments) -> {
+                    ends.release(method.getName().equals("browserFinished") ? 1 : 0);
+                    return method.getReturnType() == boolean.class ? Boolean.TRUE : null;
+                });
+        var server = shards.shard(0).server();
+        try (var connection = connect(Protocol.CORE)) {
+            var client = connection.createSession();
+            client.createConsumer(client.createQueue("far.browsed")).close();
+            var remoting = server.getSessions().stream()
+                    .filter(known -> known.getRemotingConnection() instanceof CoreRemotingConnection)
+                    .max(Comparator.comparingLong(ServerSession::getCreationTime))
+                    .orElseThrow()
+                    .getRemotingConnection();
+            var login = TestEngine.CREDENTIAL;
+            var session = server.createSession(
+                    "browsing",
+                    login.secretId(),
+                    login.secretKey(),
+                    1 << 20,
+                    remoting,
+                    true,
+                    true,
+                    false,
+                    false,
+                    null,
+                    callback,
+                    true,
+                    server.newOperationContext(),
+                    Map.of(),
+                    null,
+                    null,
+                    false);
+            var browser = session.createConsumer(1, SimpleString.of("far.browsed"), null, true);
+            var owner = shards.shard(1).gate("far.browsed").getExecutor();
+            var ownerMayRun = hold(owner);
+            browser.receiveCredits(1000);
+            var proxyMayRun = hold(browser.getQueue().getExecutor());
+            browser.receiveCredits(1000);
+            // The link keeps the order, so the credit and then the end have arrived when these calls return.
+            client.createConsumer(client.createQueue("far.browsed.first")).close();
+            ownerMayRun.complete(null);
+            hold(owner).complete(null);
+            client.createConsumer(client.createQueue("far.browsed.second")).close();
+
+            proxyMayRun.complete(null);
+
+            assertThat(ends.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            session.close(false);
+        }
+    }
+
+    /** Waits for the executor's earlier tasks, and keeps it from running later ones until the result is completed. */
+    private static CompletableFuture<Void> hold(Executor executor) {
+        var begun = new CompletableFuture<Void>();
+        var released = new CompletableFuture<Void>();
+        executor.execute(() -> {
+            begun.complete(null);
+            released.join();
+        });
+        begun.join();
+        return released;
     }
 
     private static Connection connect(Protocol protocol) throws JMSException {

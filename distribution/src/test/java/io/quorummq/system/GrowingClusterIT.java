@@ -48,6 +48,7 @@ final class GrowingClusterIT {
         new TestCluster(TestCluster.in(directory, "-Xmx512m").settings().withSpareNodes(2)).use(created -> {
             cluster = created;
             cluster.setSplitThreshold(SPLIT_QUEUES);
+            cluster.setLeaderBalanceDelay(Duration.ofSeconds(20));
             cluster.disableCopyDiskLimit();
             cluster.startAll();
             var spring = ExternalClientProgram.springBoot(directory);

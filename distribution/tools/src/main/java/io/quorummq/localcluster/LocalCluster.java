@@ -289,7 +289,12 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Keeps the cluster from moving leaders on its own. Must be called before the nodes are started. */
     public void disableLeaderBalancing() throws IOException {
-        setReplicationProperty("leader-balance-seconds", 0);
+        setLeaderBalanceDelay(Duration.ZERO);
+    }
+
+    /** Sets how long a node must have been responsive before it is given leaders. Applies from the nodes' next start. */
+    public void setLeaderBalanceDelay(Duration delay) throws IOException {
+        setReplicationProperty("leader-balance-seconds", Math.toIntExact(delay.toSeconds()));
     }
 
     /**

@@ -217,7 +217,10 @@ final class RoutingCase {
     }
 
     private void deleteTarget() throws Exception {
-        owner.configure(target, settings -> settings.setAutoCreateQueues(false).setAutoCreateAddresses(false));
+        for (var shard : List.of(near, owner)) {
+            shard.configure(
+                    target, settings -> settings.setAutoCreateQueues(false).setAutoCreateAddresses(false));
+        }
         owner.server().removeAddressInfo(SimpleString.of(target), null, true);
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.TestEngine;
 import jakarta.jms.JMSException;
@@ -121,6 +122,35 @@ final class RoutingTableTest {
             ARTEMIS_RETRY      kept       kept       kept       kept       kept       kept       kept       kept
             """;
 
+    /**
+     * The sender's shard checks the owner's rules first. A cell has two results where it may still have the copy that it
+     * fetched when the producer was opened.
+     */
+    private static final String CHECKED = """
+            origin             READY      MISSING        FULL_FAIL      EMPTY_TOPIC
+            CORE               stored     rejected       rejected       -nobody
+            CORE_PREFIX        stored     rejected       rejected       rejected
+            CORE_QUALIFIED     stored     rejected       rejected       rejected
+            CORE_WRONG_QUEUE   dead       rejected       rejected       dead
+            JMS                stored     rejected       rejected       rejected
+            JMS_PREFIX         stored     rejected       rejected       rejected
+            JMS_QUALIFIED      stored     rejected       rejected       rejected
+            JMS_WRONG_QUEUE    dead       rejected       rejected       dead
+            JMS_TRANSACTION    stored     rejected       rejected       rejected
+            AMQP               stored     rejected|dead  rejected|waits rejected|dead
+            AMQP_PREFIX        stored     rejected|dead  rejected|waits rejected|dead
+            AMQP_QUALIFIED     stored     rejected       rejected       rejected
+            AMQP_WRONG_QUEUE   dead       rejected       rejected       dead
+            AMQP_ANONYMOUS     stored     rejected       rejected       rejected
+            AMQP_TRANSACTION   stored     rejected       rejected       rejected
+            STOMP              stored     rejected       rejected       -nobody
+            STOMP_PREFIX       stored     rejected       rejected       rejected
+            STOMP_QUALIFIED    stored     rejected       rejected       rejected
+            STOMP_WRONG_QUEUE  dead       rejected       rejected       dead
+            MQTT               stored     dead           rejected       -nobody
+            MQTT_WILL          stored     dead           -full          -nobody
+            """;
+
     private static final String FEDERATION = """
             <connectors><connector name="upstream">tcp://127.0.0.1:%d</connector></connectors>
             <federations>
@@ -165,7 +195,14 @@ final class RoutingTableTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> onTwoShards() {
+    Stream<DynamicTest> onTwoShardsThatCheckSends() {
+        near.engine.upgradedFrom(FeatureLevel.SHARD_QUERIES);
+        return cases(CHECKED, near, far);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> onTwoShardsOfAnUpgradedCluster() {
+        near.engine.upgradedFrom(FeatureLevel.SHARD_QUERIES - 1);
         return cases(TWO_SHARDS, near, far);
     }
 

@@ -98,6 +98,9 @@ public interface FeatureLevel {
     /** The level at which a stopping node asks the leaders to drain the connections that it relays. */
     int RELAY_DRAIN = 6;
 
+    /** The level at which a leader tells a relaying node whether its client is streaming. */
+    int RELAY_PACING = 6;
+
     /** The level at which {@code ::} is escaped in MQTT topics and client ids. */
     int MQTT_COLONS = 6;
 

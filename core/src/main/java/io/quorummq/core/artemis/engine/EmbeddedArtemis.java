@@ -354,7 +354,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * @throws ConfigurationException if a configured component cannot be loaded
      */
     public void start(Gateway gateway, int shard) {
-        var acceptors = gateway.installIn(server.getServiceRegistry(), shard, credentials.externalLogins());
+        var acceptors =
+                gateway.installIn(server.getServiceRegistry(), shard, credentials.externalLogins(), context.level());
         load();
         acceptors.open();
     }

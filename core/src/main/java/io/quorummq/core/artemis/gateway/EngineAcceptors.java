@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.ExternalLogins;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class EngineAcceptors implements AcceptorFactory {
     private final Network network;
     private final ShardRouter router;
     private final ExternalLogins logins;
+    private final FeatureLevel level;
     private final Runnable onChange;
     private final List<GatewayAcceptor> created = new CopyOnWriteArrayList<>();
 
@@ -33,11 +35,13 @@ public final class EngineAcceptors implements AcceptorFactory {
             Network network,
             ShardRouter router,
             ExternalLogins logins,
+            FeatureLevel level,
             Runnable onChange) {
         this.ports = ports;
         this.network = network;
         this.router = router;
         this.logins = logins;
+        this.level = level;
         this.onChange = onChange;
     }
 
@@ -74,6 +78,7 @@ public final class EngineAcceptors implements AcceptorFactory {
                 Objects.requireNonNull(ports.get(name), name),
                 router,
                 logins,
+                level,
                 onChange);
         // The constructor has read the options above. Plugins and management see them as they were configured.
         options.clear();

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.gateway.login.LoginScanner;
@@ -58,6 +59,7 @@ final class GatewayAcceptor extends NettyAcceptor {
     private final ClientPort port;
     private final ShardRouter router;
     private final ExternalLogins logins;
+    private final FeatureLevel level;
     private final Runnable onChange;
     private final Set<Channel> local = ConcurrentHashMap.newKeySet();
 
@@ -79,6 +81,7 @@ final class GatewayAcceptor extends NettyAcceptor {
             ClientPort port,
             ShardRouter router,
             ExternalLogins logins,
+            FeatureLevel level,
             Runnable onChange) {
         super(
                 port.settings().name(),
@@ -95,6 +98,7 @@ final class GatewayAcceptor extends NettyAcceptor {
         this.port = port;
         this.router = router;
         this.logins = logins;
+        this.level = level;
         this.onChange = onChange;
         if (logins.needsPasswords()) {
             acceptSaslMechanisms(port.settings().saslMechanisms(true));
@@ -134,6 +138,10 @@ final class GatewayAcceptor extends NettyAcceptor {
             router.add(this);
             onChange.run();
         }
+    }
+
+    FeatureLevel level() {
+        return level;
     }
 
     boolean isOpen() {

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.gateway.login.PresentedLogin;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -59,7 +60,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         boolean lingers();
 
         /** Prepares the channel on the engine's thread, and returns the id of the node that relays it, if any. */
-        Optional<String> prepareForEngine(ClientIdentity client);
+        Optional<String> prepareForEngine(ClientIdentity client, FeatureLevel level);
     }
 
     private final Channel channel;
@@ -219,7 +220,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
             if (routing != null) {
                 acceptor.updateSaslMechanisms(routing);
             }
-            acceptor.serve(context, identity, origin.prepareForEngine(identity));
+            acceptor.serve(context, identity, origin.prepareForEngine(identity, acceptor.level()));
         } catch (RuntimeException e) {
             LOG.debug("Acceptor '{}' stopped before it could serve {}", acceptorName, identity.address(), e);
             Network.abort(channel);

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.gateway;
 
 import io.netty.util.concurrent.Future;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Optional;
@@ -90,14 +91,13 @@ final class RelayAttempts implements PendingConnection.Origin {
             return true;
         }
         var response = reply.response();
-        if (response == RelayResponse.ACCEPTED
-                && relay.equals(connection.shard().route())) {
+        if (response.isAccepted() && relay.equals(connection.shard().route())) {
             new RelayPipe(connection.channel(), reply.channel(), relay, client.address(), router, connection.shard())
-                    .start(connection.detachForRelay());
+                    .start(connection.detachForRelay(), response == RelayResponse.ACCEPTED_WITH_CHUNKS);
             return true;
         }
         var unused = reply.channel().close();
-        if (response == RelayResponse.ACCEPTED || response == RelayResponse.NOT_LEADER) {
+        if (response.isAccepted() || response == RelayResponse.NOT_LEADER) {
             return false;
         }
         log.warn(
@@ -147,7 +147,7 @@ final class RelayAttempts implements PendingConnection.Origin {
     }
 
     @Override
-    public Optional<String> prepareForEngine(ClientIdentity client) {
+    public Optional<String> prepareForEngine(ClientIdentity client, FeatureLevel level) {
         return Optional.empty();
     }
 }

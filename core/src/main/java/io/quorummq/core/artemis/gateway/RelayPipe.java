@@ -36,6 +36,7 @@ final class RelayPipe implements RelayBuffers.Holder {
     private final Router router;
     private final ShardRouter shard;
     private final RelayReadPacer pacer;
+    private final RelayChunks.Decoder chunks = new RelayChunks.Decoder();
     private final Direction upstream;
     private final Direction downstream;
 
@@ -53,9 +54,16 @@ final class RelayPipe implements RelayBuffers.Holder {
         downstream = new Direction(leader, client);
     }
 
-    /** Starts copying, beginning with the bytes that the client has already sent. */
-    void start(ByteBuf earlyBytes) {
+    /**
+     * Starts copying, beginning with the bytes that the client has already sent.
+     *
+     * @param isChunked whether the leader's output consists of {@link RelayChunks}
+     */
+    void start(ByteBuf earlyBytes, boolean isChunked) {
         leader.pipeline().removeLast();
+        if (isChunked) {
+            leader.pipeline().addLast(chunks);
+        }
         leader.pipeline().addLast(downstream);
         // After a failed write, the data that the peer sent before it closed must still be read.
         leader.config().setAutoClose(false);
@@ -105,9 +113,11 @@ final class RelayPipe implements RelayBuffers.Holder {
         if (direction == upstream) {
             upstream.pauseFor(pacer.pauseNanosAfterRead(bytes, now));
         } else {
-            // The client may have been waiting for this data, so its reaction must not be delayed.
-            pacer.recordResponse(now);
-            upstream.endPause();
+            pacer.recordResponse(now, chunks.isStreaming());
+            if (!chunks.isStreaming()) {
+                // The client may have been waiting for this data, so its reaction must not be delayed.
+                upstream.endPause();
+            }
         }
     }
 

@@ -5,8 +5,9 @@ import java.time.Duration;
 
 /**
  * Decides when a relay pauses its reads from a client, so that one read collects several of the client's writes. The
- * relay does not decode the protocol, so it cannot know whether the client is waiting for a response. It therefore
- * pauses only after several writes without a response, and only for a fraction of the usual time between responses.
+ * relay does not decode the protocol. Unless the leader reports that the client is streaming, the client may be waiting
+ * for a response. The relay then pauses only after several writes without a response, and only for a fraction of the
+ * usual time between responses.
  */
 final class RelayReadPacer {
     /** The pause follows this read, so a client that waits after at most this many writes is never delayed. */
@@ -27,6 +28,7 @@ final class RelayReadPacer {
     private long lastResponseNanos;
     private long intervalNanos;
     private int unansweredReads;
+    private boolean isReportedStreaming;
 
     RelayReadPacer(Duration pauseMax, long nowNanos) {
         pauseNanosMax = pauseMax.toNanos();
@@ -34,7 +36,8 @@ final class RelayReadPacer {
     }
 
     /** Records that the leader has sent data to the client. */
-    void recordResponse(long nowNanos) {
+    void recordResponse(long nowNanos, boolean isStreaming) {
+        isReportedStreaming = isStreaming;
         var interval = nowNanos - lastResponseNanos;
         intervalNanos = interval > IDLE_NANOS ? 0 : intervalNanos + (interval - intervalNanos) / AVERAGED_INTERVALS;
         lastResponseNanos = nowNanos;
@@ -44,10 +47,15 @@ final class RelayReadPacer {
     /** Records a read from the client, and returns the time to wait before the next one, or 0. */
     long pauseNanosAfterRead(int bytes, long nowNanos) {
         unansweredReads = Math.min(UNANSWERED_READS_MIN, unansweredReads + 1);
-        var pause = Math.min(pauseNanosMax, intervalNanos / PARTS_OF_INTERVAL);
         // After a full read, a pause would only limit the throughput.
-        var isWorthwhile = pause >= PAUSE_NANOS_MIN && bytes < GatewayLimits.READ_BYTES_MAX;
-        var isStreaming = unansweredReads == UNANSWERED_READS_MIN && nowNanos - lastResponseNanos <= IDLE_NANOS;
-        return isWorthwhile && isStreaming ? pause : 0;
+        if (pauseNanosMax == 0 || bytes >= GatewayLimits.READ_BYTES_MAX || nowNanos - lastResponseNanos > IDLE_NANOS) {
+            return 0;
+        }
+        if (isReportedStreaming) {
+            // These pauses end together, so that a thread wakes once for all of its connections.
+            return pauseNanosMax - Math.floorMod(nowNanos, pauseNanosMax);
+        }
+        var pause = Math.min(pauseNanosMax, intervalNanos / PARTS_OF_INTERVAL);
+        return unansweredReads == UNANSWERED_READS_MIN && pause >= PAUSE_NANOS_MIN ? pause : 0;
     }
 }

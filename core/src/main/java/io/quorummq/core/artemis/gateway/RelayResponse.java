@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 /** The single byte with which a relay port responds to a {@link RelayRequest}. */
 enum RelayResponse {
     ACCEPTED('A', "it accepts the connection"),
+    ACCEPTED_WITH_CHUNKS('K', "it accepts the connection, and sends its output in chunks"),
     NOT_LEADER('L', "it is not the leader"),
     ACCEPTOR_STOPPED('S', "the acceptor is stopped there"),
     UNKNOWN_ACCEPTOR('U', "its broker.xml has no acceptor of that name. Use the same acceptors on all nodes"),
@@ -29,6 +30,10 @@ enum RelayResponse {
                 .filter(response -> response.code == code)
                 .findFirst()
                 .orElse(UNSUPPORTED);
+    }
+
+    boolean isAccepted() {
+        return this == ACCEPTED || this == ACCEPTED_WITH_CHUNKS;
     }
 
     ByteBuf encode() {

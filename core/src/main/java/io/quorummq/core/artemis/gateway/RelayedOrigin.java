@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.connection.flow.RelayPacing;
 import java.util.Optional;
 
 /** Handles a connection that another node relays to this one. It is never relayed a second time. */
@@ -36,16 +38,21 @@ final class RelayedOrigin implements PendingConnection.Origin {
     }
 
     @Override
-    public Optional<String> prepareForEngine(ClientIdentity client) {
+    public Optional<String> prepareForEngine(ClientIdentity client, FeatureLevel level) {
         var channel = connection.channel();
+        var pipeline = channel.pipeline();
+        var last = pipeline.context(connection).name();
         client.setAddressesOf(channel);
+        if (level.allows(FeatureLevel.RELAY_PACING)) {
+            var unused = channel.writeAndFlush(RelayResponse.ACCEPTED_WITH_CHUNKS.encode());
+            pipeline.addBefore(last, null, new RelayChunks.Encoder(RelayPacing.install(channel)::isStreaming));
+        } else {
+            var unused = channel.writeAndFlush(RelayResponse.ACCEPTED.encode());
+        }
         var tls = client.tls();
         if (tls != null) {
-            var pipeline = channel.pipeline();
-            pipeline.addBefore(
-                    pipeline.context(connection).name(), ClientHandshake.TLS_HANDLER, new RelayedTlsHandler(tls));
+            pipeline.addBefore(last, ClientHandshake.TLS_HANDLER, new RelayedTlsHandler(tls));
         }
-        var unused = channel.writeAndFlush(RelayResponse.ACCEPTED.encode());
         return Optional.of(nodeId);
     }
 }

@@ -3,15 +3,18 @@ package io.quorummq.core.artemis.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorummq.testing.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,14 +89,99 @@ final class RelayPacingTest {
         assertThat(client.config().isAutoRead()).isTrue();
     }
 
-    /** Starts a relay whose leader has responded at the given interval for a long time. */
-    private void relay(Duration pauseMax, Duration interval) {
+    @Test
+    void clientThatTheLeaderReportsAsStreamingIsPausedUntilTheNextTickDespiteResponses() {
+        relayChunks();
+        respondInChunk(true);
+        advance(Duration.ofMillis(1));
+
+        write(1, 100);
+        respondInChunk(true);
+
+        advance(Duration.ofNanos(3_990_000));
+        assertThat(client.config().isAutoRead()).isFalse();
+        advance(Duration.ofNanos(10_000));
+        assertThat(client.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void reportThatTheClientWaitsEndsThePause() {
+        relayChunks();
+        respondInChunk(true);
+        write(1, 100);
+        assertThat(client.config().isAutoRead()).isFalse();
+
+        respondInChunk(false);
+
+        assertThat(client.config().isAutoRead()).isTrue();
+        write(1, 100);
+        assertThat(client.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void oldReportOfStreamingDelaysNothing() {
+        relayChunks();
+        respondInChunk(true);
+        advance(Duration.ofMillis(101));
+
+        write(1, 100);
+
+        assertThat(client.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void clientGetsExactlyTheLeadersOutputHoweverTheChunksAreSplit() {
+        var random = new Random(TestSeed.get());
+        var encoder = new EmbeddedChannel(new RelayChunks.Encoder(random::nextBoolean));
+        var output = Unpooled.buffer();
+        for (var i = 0; i < 200; i++) {
+            var bytes = new byte[random.nextInt(1 << random.nextInt(12))];
+            random.nextBytes(bytes);
+            output.writeBytes(bytes);
+            encoder.writeOutbound(Unpooled.wrappedBuffer(bytes));
+        }
+        var encoded = outputOf(encoder);
+        relayChunks();
+
+        while (encoded.isReadable()) {
+            var count = Math.min(encoded.readableBytes(), 1 + random.nextInt(1 << random.nextInt(12)));
+            leader.writeInbound(encoded.readRetainedSlice(count));
+        }
+
+        assertThat(outputOf(client)).isEqualTo(output);
+        assertThat(encoded.refCnt()).as("references to the input").isOne();
+    }
+
+    private static ByteBuf outputOf(EmbeddedChannel channel) {
+        var all = Unpooled.buffer();
+        for (ByteBuf next; (next = channel.readOutbound()) != null; ) {
+            all.writeBytes(next);
+            next.release();
+        }
+        return all;
+    }
+
+    private void relayChunks() {
+        start(PAUSE_MAX, true);
+    }
+
+    private void respondInChunk(boolean isStreaming) {
+        leader.writeInbound(
+                Unpooled.buffer().writeInt(isStreaming ? 0x8000_0014 : 0x14).writeZero(0x14));
+    }
+
+    private void start(Duration pauseMax, boolean isChunked) {
         var route = new Route.Relay("127.0.0.1", 1);
         var router = new Router(new GatewayLimits(10, 1 << 20, pauseMax), () -> nanos);
         router.shard(0).route(route);
         client.freezeTime();
         new RelayPipe(client, leader, route, "client", router, router.shard(0))
-                .start(Unpooled.wrappedBuffer(new byte[8]));
+                .start(Unpooled.wrappedBuffer(new byte[8]), isChunked);
+    }
+
+    /** Starts a relay whose leader has responded at the given interval for a long time. */
+    private void relay(Duration pauseMax, Duration interval) {
+        start(pauseMax, false);
         for (var i = 0; i < 100; i++) {
             advance(interval);
             respond();

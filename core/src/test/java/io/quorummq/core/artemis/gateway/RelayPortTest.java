@@ -5,12 +5,16 @@ import static io.quorummq.core.artemis.engine.GatewayCluster.HOST;
 import static io.quorummq.core.artemis.engine.GatewayCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.connection.flow.RelayPacing;
 import io.quorummq.core.artemis.engine.FreePort;
 import io.quorummq.core.artemis.engine.GatewayClient;
 import io.quorummq.core.artemis.engine.GatewayCluster;
 import io.quorummq.core.artemis.engine.RelayWire;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.memory.MemoryBudget;
+import jakarta.jms.DeliveryMode;
+import java.io.DataInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,10 +22,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the relay port of a cluster without node certificates, which only the secret cluster id protects. */
 final class RelayPortTest {
@@ -84,6 +94,58 @@ final class RelayPortTest {
             try (var client = new GatewayClient(port)) {
                 assertThat(client.write(greeting).read()).isEqualTo("V");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.RELAY_PACING - 1, FeatureLevel.RELAY_PACING})
+    void outputIsChunkedOnlyIfEveryNodeUnderstandsThat(int level) throws Exception {
+        cluster.serve().engine().featureLevel(level);
+        var isChunked = level == FeatureLevel.RELAY_PACING;
+        try (var follower = new GatewayClient(port)) {
+            var in = new DataInputStream(follower.socket().getInputStream());
+            follower.write(RelayWire.greet(follower.socket(), cluster.id()) + header(body("").length(), body("")));
+
+            assertThat((char) in.read()).isEqualTo(isChunked ? 'K' : 'A');
+
+            follower.write(GatewayClient.CONNECT);
+            if (isChunked) {
+                assertThat(in.readInt()).isBetween("CONNECTED".length(), 1000);
+            }
+            follower.requireConnected();
+        }
+    }
+
+    @Test
+    void leaderLeavesTheBatchingOfAStreamingClientToItsRelay() throws Exception {
+        cluster.serve();
+        var login = TestEngine.CREDENTIAL;
+        var uri = "amqp://" + HOST + ":" + cluster.follower().port("all").orElseThrow();
+        try (var context = new JmsConnectionFactory(login.secretId(), login.secretKey(), uri).createContext()) {
+            var queue = context.createQueue("stream");
+            var consumer = context.createConsumer(queue);
+            var connection = cluster.engine().server().getRemotingService().getConnections().stream()
+                    .findAny()
+                    .orElseThrow();
+            var channel = ((NettyConnection) connection.getTransportConnection()).getChannel();
+            var pacing = RelayPacing.of(channel).orElseThrow();
+            Callable<Boolean> isStreaming =
+                    () -> channel.eventLoop().submit(pacing::isStreaming).get();
+            assertThat(isStreaming.call()).isFalse();
+
+            until(() -> {
+                var producer = context.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+                IntStream.range(0, 200).forEach(i -> producer.send(queue, "text"));
+                IntStream.range(0, 200)
+                        .forEach(i -> assertThat(consumer.receive(GatewayCluster.PATIENCE.toMillis()))
+                                .isNotNull());
+                return isStreaming.call();
+            });
+            assertThat(channel.config().isAutoRead()).isTrue();
+
+            context.createConsumer(queue);
+
+            assertThat(isStreaming.call()).as("after a request that waits").isFalse();
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.amqp;
 
 import io.netty.channel.Channel;
+import io.quorummq.core.artemis.connection.flow.RelayPacing;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
@@ -13,7 +14,8 @@ import org.apache.qpid.proton.engine.Receiver;
 
 /**
  * Batches reads from a streaming AMQP connection, much as a network card coalesces interrupts. Clients write each
- * message and acknowledgement separately, and waking a thread for one costs more than handling it.
+ * message and acknowledgement separately, and waking a thread for one costs more than handling it. If the
+ * connection's relay offers it, the reads are batched there instead, which saves the wake-ups on both nodes.
  */
 final class ReadCoalescingHandler implements EventHandler {
     private static final int ALONE_MAX = 2;
@@ -22,6 +24,7 @@ final class ReadCoalescingHandler implements EventHandler {
     private final Channel channel;
     private final StreamingDetector streaming;
     private final Runnable afterRead = this::afterRead;
+    private final boolean isPacedByRelay;
     private boolean isReading;
     private long alone;
 
@@ -29,6 +32,9 @@ final class ReadCoalescingHandler implements EventHandler {
         this.streaming = new StreamingDetector(tick, System.nanoTime());
         this.connection = connection;
         this.channel = channel;
+        var relay = RelayPacing.of(channel);
+        relay.ifPresent(pacing -> pacing.detectWith(() -> streaming.pauseNanos(System.nanoTime()) > 0));
+        isPacedByRelay = relay.isPresent();
     }
 
     @Override
@@ -45,7 +51,7 @@ final class ReadCoalescingHandler implements EventHandler {
             // A consumer can keep working on its prefetched messages and on those that it has granted credit for.
             streaming.recordFrame(delivery.remotelySettled() ? link.getCredit() + link.getUnsettled() : 0);
         }
-        if (!isReading && streaming.isSteady()) {
+        if (!isPacedByRelay && !isReading && streaming.isSteady()) {
             isReading = true;
             connection.runLater(afterRead);
         }

@@ -54,10 +54,7 @@ final class StreamingDetector {
         return inARow >= STEADY_FRAMES;
     }
 
-    /**
-     * Returns how long to wait before the next read, or 0 if waiting would not batch several frames. Called at the end
-     * of a read.
-     */
+    /** Returns how long to wait before the next read, or 0 if waiting would not batch several frames. */
     long pauseNanos(long now) {
         var ticks = (now - measuredSince) / tickNanos;
         if (ticks >= MEASURED_TICKS) {

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class DataFiles implements AutoCloseable {
     static final String DIRECTORY = "data";
 
-    private static final ByteBuffer ZEROS = ByteBuffer.allocate(1 << 20);
-
     private final Disk disk;
     private final String directory;
     private final int openMax;
@@ -55,13 +53,15 @@ final class DataFiles implements AutoCloseable {
         use(file, open -> open.write(bytes, offset));
     }
 
-    /** Writes zeros, so that disk space is allocated now and not in the middle of a later write. */
-    void zero(FileId file, long from, long to) {
+    /**
+     * Replaces everything from an offset with zeros, up to the new length. The zeros are a hole in the file, because
+     * writing them would delay the entries that follow.
+     */
+    void zero(FileId file, long from, long length) {
         use(file, open -> {
-            for (long at = from; at < to; ) {
-                int length = (int) Math.min(to - at, ZEROS.capacity());
-                open.write(ZEROS.duplicate().limit(length), at);
-                at += length;
+            open.truncate(from);
+            if (length > from) {
+                open.write(ByteBuffer.allocate(1), length - 1);
             }
         });
     }

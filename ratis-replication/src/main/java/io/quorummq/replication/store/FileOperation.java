@@ -47,7 +47,7 @@ public sealed interface FileOperation {
         }
     }
 
-    /** Truncates the file to zero length, then extends it with zeros that are actually allocated on disk. */
+    /** Truncates the file to zero length, then extends it with zeros. */
     record Fill(FileId file, long length) implements FileOperation {
         @Override
         public void applyTo(FileTable table) {

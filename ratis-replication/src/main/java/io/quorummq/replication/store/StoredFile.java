@@ -171,7 +171,6 @@ final class StoredFile {
     void fill(long newLength) {
         synchronized (change) {
             image = null;
-            data.truncate(id, 0);
             data.zero(id, 0, newLength);
             sums = new int[blocks(newLength)];
             unsure.clear();

@@ -61,7 +61,7 @@ final class LocalDiskTest {
     }
 
     @Test
-    void fillAllocatesDiskBlocks() throws Exception {
+    void fillWritesNoZeros() throws Exception {
         try (var store = opened(-1)) {
             var builder = new EntryBuilder(1024);
             builder.create(FileId.FIRST, new FileName("a"));
@@ -73,7 +73,8 @@ final class LocalDiskTest {
                             "stat", "-c", "%b", directory.resolve("data/1").toString())
                     .start();
             long allocated = Long.parseLong(new String(blocks.getInputStream().readAllBytes(), US_ASCII).trim()) * 512;
-            assertThat(allocated).isGreaterThanOrEqualTo(3 << 20);
+            assertThat(allocated).isLessThan(1 << 20);
+            assertThat(directory.resolve("data/1")).hasBinaryContent(new byte[3 << 20]);
         }
     }
 

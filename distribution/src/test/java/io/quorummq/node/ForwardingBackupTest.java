@@ -77,6 +77,7 @@ final class ForwardingBackupTest {
                 "</address-settings>",
                 "<address-setting match='orders'><max-size-bytes>1</max-size-bytes>"
                         + "<address-full-policy>FAIL</address-full-policy></address-setting>$0");
+        SpreadTenant.forwardUnchecked(brokerXml);
         return cluster;
     }
 

@@ -59,6 +59,7 @@ final class SpreadChangesTest {
                 "</address-settings>",
                 "<address-setting match='*.full'><max-size-bytes>1</max-size-bytes>"
                         + "<address-full-policy>FAIL</address-full-policy></address-setting>$0");
+        SpreadTenant.forwardUnchecked(brokerXml);
         cluster.start("n1");
         SpreadTenant.splitOff(cluster, "default", "m");
     }

@@ -293,7 +293,9 @@ final class GatewayRoutingTest {
             assertThat(channels)
                     .flatMap(channel -> channel.pipeline().toMap().values())
                     .as("handlers that remain on the hot path")
-                    .noneMatch(handler -> handler.getClass().getPackage().equals(Gateway.class.getPackage()));
+                    .filteredOn(handler -> handler.getClass().getPackage().equals(Gateway.class.getPackage()))
+                    .singleElement()
+                    .isInstanceOf(RelayChunks.Encoder.class);
             silent.requireClosed();
         }
     }

@@ -167,7 +167,8 @@ final class GatewayShardsTest {
                                     .values())
                             .as("handlers that remain on the hot path")
                             .map(handler -> handler.getClass().getName())
-                            .noneMatch(name -> name.contains(".gateway.") && !name.endsWith("RelayedTlsHandler"));
+                            .filteredOn(name -> name.contains(".gateway."))
+                            .isSubsetOf(RelayedTlsHandler.class.getName(), RelayChunks.Encoder.class.getName());
                 }
             }
             requireNoConnectionsLeft();

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
@@ -161,7 +162,7 @@ final class RemoteTargets {
         return switch (target.state()) {
             case MISSING -> new ActiveMQNonExistentQueueException(target.reason());
             case DENIED -> new ActiveMQSecurityException(target.reason());
-            case FULL -> message == null ? null : new SendRejectedException(target.reason());
+            case FULL -> message == null ? null : new ActiveMQAddressFullException(target.reason());
             case OPEN -> message == null ? null : breachOfRules(target, pending, message);
         };
     }

@@ -11,8 +11,7 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.queue.MessageEnd;
 import java.util.Map;
-import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -53,7 +52,7 @@ record WillPublisher(
             }
             retained.update(message, null);
         } catch (Exception e) {
-            if (e instanceof ActiveMQException rejection && rejection.getType() == ActiveMQExceptionType.ADDRESS_FULL) {
+            if (e instanceof ActiveMQAddressFullException) {
                 engine.drops().record(MessageEnd.ADDRESS_FULL, message.getAddressSimpleString(), null, message, null);
             }
             refusals.add(

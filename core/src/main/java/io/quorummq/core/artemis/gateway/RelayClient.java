@@ -52,7 +52,7 @@ final class RelayClient {
      */
     Future<Reply> open(
             EventLoop loop, Route.Relay target, ShardRouter shard, AcceptorSettings acceptor, ClientIdentity client) {
-        var request = new RelayRequest(settings.nodeId(), shard.relayName(), acceptor.name(), client);
+        var request = new RelayRequest(settings.nodeId(), shard.relayName(), acceptor.name(), client, true);
         var reply = loop.<Reply>newPromise();
         var handshaken = new CompletableFuture<Void>();
         Runnable handshake = () -> send(loop, target, request, acceptor::configureBuffers, reply, handshaken);
@@ -69,7 +69,7 @@ final class RelayClient {
         try {
             var loop = network.nextLoop();
             var reply = loop.<Reply>newPromise();
-            var request = new RelayRequest(settings.nodeId(), "", "", null);
+            var request = new RelayRequest(settings.nodeId(), "", "", null, false);
             send(loop, target, request, channel -> {}, reply, new CompletableFuture<>());
             var unused = reply.addListener(done -> {
                 if (reply.isSuccess()) {

@@ -96,7 +96,7 @@ final class RelayPort {
                     network,
                     router,
                     shard.get(),
-                    pending -> new RelayedOrigin(pending, request.nodeId()));
+                    pending -> new RelayedOrigin(pending, request));
             channel.pipeline().addLast(connection);
             connection.spokeElsewhere();
             connection.identified(client);

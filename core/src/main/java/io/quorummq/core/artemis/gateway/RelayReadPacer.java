@@ -10,7 +10,7 @@ import java.time.Duration;
  * usual time between responses.
  */
 final class RelayReadPacer {
-    /** The pause follows this read, so a client that waits after at most this many writes is never delayed. */
+    /** Without the leader's report, the pause follows this read, so a client that waits after no more writes is not delayed. */
     private static final int UNANSWERED_READS_MIN = 3;
 
     /** A pause lasts at most this fraction (one in N) of the average time between responses. */

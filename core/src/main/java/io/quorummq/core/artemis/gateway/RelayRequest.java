@@ -27,12 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shard the number of the client's shard, or an empty string for shard 0
  * @param client the client, or null for a probe
+ * @param readsChunks whether the node can decode {@link RelayChunks}. Older releases lack this field.
  */
 record RelayRequest(
         String nodeId,
         String shard,
         String acceptor,
-        @Nullable ClientIdentity client) {
+        @Nullable ClientIdentity client,
+        boolean readsChunks) {
     /** Twice the JDK's limit for the TLS message that carries a certificate chain. */
     static final int BODY_BYTES_MAX = 64 << 10;
 
@@ -46,6 +48,7 @@ record RelayRequest(
         if (client != null) {
             write(client, out);
         }
+        out.writeBoolean(readsChunks);
         return Unpooled.buffer().writeInt(body.size()).writeBytes(body.toByteArray());
     }
 
@@ -83,7 +86,11 @@ record RelayRequest(
         }
         try (var in = new ByteBufInputStream(input.skipBytes(Integer.BYTES).readSlice((int) length))) {
             return Optional.of(new RelayRequest(
-                    in.readUTF(), in.readUTF(), in.readUTF(), in.readBoolean() ? readClient(in) : null));
+                    in.readUTF(),
+                    in.readUTF(),
+                    in.readUTF(),
+                    in.readBoolean() ? readClient(in) : null,
+                    in.available() > 0 && in.readBoolean()));
         } catch (IOException | CertificateException e) {
             throw new RelayRejectedException(RelayResponse.UNSUPPORTED, "its header is malformed: " + e.getMessage());
         }

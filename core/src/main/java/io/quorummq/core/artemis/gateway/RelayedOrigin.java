@@ -8,11 +8,11 @@ import java.util.Optional;
 /** Handles a connection that another node relays to this one. It is never relayed a second time. */
 final class RelayedOrigin implements PendingConnection.Origin {
     private final PendingConnection connection;
-    private final String nodeId;
+    private final RelayRequest request;
 
-    RelayedOrigin(PendingConnection connection, String nodeId) {
+    RelayedOrigin(PendingConnection connection, RelayRequest request) {
         this.connection = connection;
-        this.nodeId = nodeId;
+        this.request = request;
     }
 
     /** Delays the response while the engine may be about to open, so that the other node need not poll. */
@@ -43,7 +43,7 @@ final class RelayedOrigin implements PendingConnection.Origin {
         var pipeline = channel.pipeline();
         var last = pipeline.context(connection).name();
         client.setAddressesOf(channel);
-        if (level.allows(FeatureLevel.RELAY_PACING)) {
+        if (request.readsChunks() && level.allows(FeatureLevel.RELAY_PACING)) {
             var unused = channel.writeAndFlush(RelayResponse.ACCEPTED_WITH_CHUNKS.encode());
             pipeline.addBefore(last, null, new RelayChunks.Encoder(RelayPacing.install(channel)::isStreaming));
         } else {
@@ -53,6 +53,6 @@ final class RelayedOrigin implements PendingConnection.Origin {
         if (tls != null) {
             pipeline.addBefore(last, ClientHandshake.TLS_HANDLER, new RelayedTlsHandler(tls));
         }
-        return Optional.of(nodeId);
+        return Optional.of(request.nodeId());
     }
 }

@@ -5,7 +5,6 @@ import static io.quorummq.core.artemis.engine.GatewayCluster.HOST;
 import static io.quorummq.core.artemis.engine.GatewayCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.RelayPacing;
 import io.quorummq.core.artemis.engine.FreePort;
 import io.quorummq.core.artemis.engine.GatewayClient;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the relay port of a cluster without node certificates, which only the secret cluster id protects. */
 final class RelayPortTest {
@@ -98,13 +97,14 @@ final class RelayPortTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.RELAY_PACING - 1, FeatureLevel.RELAY_PACING})
-    void outputIsChunkedOnlyIfEveryNodeUnderstandsThat(int level) throws Exception {
+    @CsvSource({"5, false, false", "5, true, false", "6, false, false", "6, true, true"})
+    void outputIsChunkedFromLevelSixUnlessTheFollowerWasRolledBack(int level, boolean isNewFollower, boolean isChunked)
+            throws Exception {
         cluster.serve().engine().featureLevel(level);
-        var isChunked = level == FeatureLevel.RELAY_PACING;
+        var body = body("") + (isNewFollower ? "\1" : "");
         try (var follower = new GatewayClient(port)) {
             var in = new DataInputStream(follower.socket().getInputStream());
-            follower.write(RelayWire.greet(follower.socket(), cluster.id()) + header(body("").length(), body("")));
+            follower.write(RelayWire.greet(follower.socket(), cluster.id()) + header(body.length(), body));
 
             assertThat((char) in.read()).isEqualTo(isChunked ? 'K' : 'A');
 

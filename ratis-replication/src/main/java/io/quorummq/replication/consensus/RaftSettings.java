@@ -28,7 +28,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param segmentBytes the size of one log file, which is the unit in which a purge frees space. Ratis keeps the
  *     newest two segments on the heap, where every garbage collection copies them
  * @param preallocatedBytes how far a segment is extended in advance, so that a write overwrites existing blocks and
- *     its fsync is cheap
+ *     its fsync is cheap. The entry that extends the segment waits for all of these zeros
  * @param keptCheckpoints the number of checkpoints before the newest one that the log still reaches back to, for a
  *     follower that returns soon
  * @param checkpointLogBytes the amount of log written since the last checkpoint that triggers a new one
@@ -96,7 +96,7 @@ public record RaftSettings(
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(2),
                 8L << 20,
-                4L << 20,
+                512L << 10,
                 1,
                 64L << 20,
                 Duration.ofMinutes(1),

@@ -228,7 +228,7 @@ final class ClientLoginTest {
 
     @Test
     void inProcessConnectionNeedsNoLogin() throws Exception {
-        try (var locator = ActiveMQClient.createServerLocator("vm://" + SecuredBroker.IN_VM_ID);
+        try (var locator = ActiveMQClient.createServerLocator(broker.inVmUrl());
                 var factory = locator.createSessionFactory();
                 var session = factory.createSession()) {
             session.createProducer("q").send(session.createMessage(true));

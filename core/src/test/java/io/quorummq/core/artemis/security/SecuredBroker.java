@@ -5,6 +5,7 @@ import io.quorummq.core.credential.Credentials;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import javax.security.auth.Subject;
@@ -17,7 +18,8 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /** A plain in-memory Artemis broker on a free port that authenticates against the given credentials. */
 final class SecuredBroker {
-    static final int IN_VM_ID = 17;
+    /** The ids of in-VM acceptors are global, and test classes run in parallel. Other tests use small ids. */
+    private static final AtomicInteger IN_VM_IDS = new AtomicInteger(1000);
 
     private final ActiveMQServerImpl server;
     private final CredentialSecurityManager securityManager;
@@ -35,7 +37,7 @@ final class SecuredBroker {
                 .setPersistenceEnabled(false)
                 .setJMXManagementEnabled(false)
                 .addAcceptorConfiguration("all", "tcp://127.0.0.1:0?protocols=CORE,AMQP,STOMP,MQTT")
-                .addAcceptorConfiguration("in-vm", "vm://" + IN_VM_ID)
+                .addAcceptorConfiguration("in-vm", "vm://" + IN_VM_IDS.incrementAndGet())
                 .addAddressSetting(
                         "#",
                         new AddressSettings()
@@ -56,6 +58,11 @@ final class SecuredBroker {
 
     int port() {
         return ((NettyAcceptor) server.getRemotingService().getAcceptor("all")).getActualPort();
+    }
+
+    String inVmUrl() {
+        var options = server.getRemotingService().getAcceptor("in-vm").getConfiguration();
+        return "vm://" + options.get("serverId");
     }
 
     RevokedConnectionCloser connections() {

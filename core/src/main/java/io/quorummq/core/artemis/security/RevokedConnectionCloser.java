@@ -5,7 +5,10 @@ import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +32,12 @@ public final class RevokedConnectionCloser {
      */
     public void closeConnectionsOf(String secretId) {
         var now = credentials.find(secretId);
+        // A login precedes its session. In the other order, a client that logs in meanwhile would seem to be another
+        // user.
+        var withSessions = connectionsWithSessionsOf(secretId);
         var closed = 0;
         for (var connection : server.getRemotingService().getConnections()) {
-            if (mustClose(connection, secretId, now)) {
+            if (mustClose(connection, secretId, now, withSessions)) {
                 ClientConnections.fail(server, connection, "credential " + secretId + " was removed or changed");
                 closed++;
             }
@@ -41,21 +47,24 @@ public final class RevokedConnectionCloser {
         }
     }
 
-    private boolean mustClose(RemotingConnection connection, String secretId, Optional<Credential> now) {
+    private boolean mustClose(
+            RemotingConnection connection, String secretId, Optional<Credential> now, Set<Object> withSessions) {
         var login = ClientLogin.of(connection.getSubject());
         return (login != null && login.credential().secretId().equals(secretId))
                 ? now.filter(login::isStillValidFor)
                         .filter(CredentialSecurityManager.of(server)::serves)
                         .isEmpty()
-                : hasSessionOf(secretId, connection);
+                : withSessions.contains(connection.getID());
     }
 
     /**
-     * Returns whether the connection has a session of this user. A Core connection may have sessions of several users
-     * but remembers only the last login.
+     * Returns the IDs of the connections that have a session of this user. A Core connection may have sessions of several
+     * users but remembers only the last login.
      */
-    private boolean hasSessionOf(String secretId, RemotingConnection connection) {
-        return server.getSessions(String.valueOf(connection.getID())).stream()
-                .anyMatch(session -> secretId.equals(session.getUsername()));
+    private Set<Object> connectionsWithSessionsOf(String secretId) {
+        return server.getSessions().stream()
+                .filter(session -> secretId.equals(session.getUsername()))
+                .map(ServerSession::getConnectionID)
+                .collect(Collectors.toSet());
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.credential.Credential;
 import jakarta.jms.ConnectionFactory;
@@ -147,6 +148,20 @@ final class ClientLoginTest {
 
             assertThat(failure).succeedsWithin(Duration.ofSeconds(10));
             otherSession.createProducer(otherSession.createQueue("q")).send(otherSession.createTextMessage("hello"));
+        }
+    }
+
+    @Test
+    void clientThatLogsInWhileItsChangedCredentialIsCheckedStaysConnected() throws Exception {
+        try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + broker.port());
+                var connection = locator.createSessionFactory()) {
+            await().until(() -> !broker.subjects().isEmpty());
+
+            broker.connections(
+                            () -> connection.createSession("AKIDknown", "the-right-key", false, true, true, false, 0))
+                    .closeConnectionsOf("AKIDknown");
+
+            assertThat(broker.subjects()).singleElement().isNotNull();
         }
     }
 

@@ -2,9 +2,11 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.credential.Credentials;
+import java.lang.reflect.Proxy;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -12,6 +14,7 @@ import javax.security.auth.Subject;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
@@ -67,6 +70,18 @@ final class SecuredBroker {
 
     RevokedConnectionCloser connections() {
         return new RevokedConnectionCloser(server, credentials);
+    }
+
+    /** Returns a closer that runs the action before it looks at the sessions. */
+    RevokedConnectionCloser connections(Callable<?> beforeSessions) {
+        var observed = Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ActiveMQServer.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("getSessions")) {
+                        beforeSessions.call();
+                    }
+                    return method.invoke(server, arguments);
+                });
+        return new RevokedConnectionCloser((ActiveMQServer) observed, credentials);
     }
 
     Set<Subject> subjects() {

@@ -59,7 +59,7 @@ record BareAmqpClient(InetSocketAddress endpoint, Credential login) implements C
         } catch (ClientLinkRemotelyClosedException
                 | ClientTransactionRolledBackException
                 | ClientSendTimedOutException e) {
-            throw new RejectedException(e.toString());
+            throw new RejectedException(e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.model;
 
 import java.time.Duration;
 import java.util.List;
+import org.assertj.core.util.Throwables;
 
 /** Sends and receives over one protocol. Each call has its own connection, so a cluster can restart between two. */
 public interface Client {
@@ -32,6 +33,11 @@ public interface Client {
 
         public RejectedException(String reason) {
             super(reason);
+        }
+
+        /** Names the root cause too, because libraries report a lost connection in general terms. */
+        RejectedException(Exception error) {
+            super(error + ", caused by " + Throwables.getRootCause(error), error);
         }
     }
 }

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -101,14 +102,14 @@ final class CombinationsIT {
     /** Describes the failures of a round, of which the first is shrunk, or returns an empty string. */
     private String report(Round round, boolean isSpread) throws Exception {
         var where = (isSpread ? "spread, " : "on one shard, ") + round;
+        var text = new StringBuilder();
         Map<Scenario, Throwable> failures;
         try {
-            failures = run(round, isSpread);
+            failures = run(round, isSpread, warnings -> text.append("\n").append(warnings));
         } catch (Exception | AssertionError e) {
             LOG.error("The cluster has failed", e);
             return where + ": " + e;
         }
-        var text = new StringBuilder();
         failures.forEach((scenario, failure) ->
                 text.append("\n").append(scenario).append("\n  ").append(failure.getMessage()));
         if (!failures.isEmpty() && !Boolean.getBoolean(PROPERTY + "keep-going")) {
@@ -116,7 +117,9 @@ final class CombinationsIT {
                     .filter(failures::containsKey)
                     .findFirst()
                     .orElseThrow();
-            var shrunk = new Shrinker(simpler -> run(simpler, isSpread).keySet()).shrink(round, failed);
+            var shrunk = new Shrinker(
+                            simpler -> run(simpler, isSpread, warnings -> {}).keySet())
+                    .shrink(round, failed);
             text.append("\nThe first is shrunk to: ")
                     .append(shrunk.scenarios().get(0))
                     .append(", on ")
@@ -125,7 +128,8 @@ final class CombinationsIT {
         return failures.isEmpty() ? "" : where + text;
     }
 
-    private Map<Scenario, Throwable> run(Round round, boolean isSpread) throws Exception {
+    private Map<Scenario, Throwable> run(Round round, boolean isSpread, Consumer<String> warningsAtFailure)
+            throws Exception {
         var name = (isSpread ? "spread-" : "one-shard-") + clusters.incrementAndGet();
         try (var cluster = new ModelCluster(
                         installation, Files.createDirectory(directory.resolve(name)), round, isSpread);
@@ -139,6 +143,7 @@ final class CombinationsIT {
                 if (!hasPassed) {
                     var logs = Path.of("target", "failed-clusters", name);
                     cluster.keepLogs(logs);
+                    warningsAtFailure.accept(cluster.recentWarnings());
                     LOG.warn("The logs of the failed cluster are in {}", logs.toAbsolutePath());
                 }
             }

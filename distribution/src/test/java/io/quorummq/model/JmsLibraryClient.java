@@ -40,7 +40,7 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
             try {
                 send(session, to, message);
             } catch (JMSException e) {
-                throw new RejectedException(e.toString());
+                throw new RejectedException(e);
             }
         }
     }
@@ -57,7 +57,7 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
                 }
                 session.commit();
             } catch (JMSException e) {
-                throw new RejectedException(e.toString());
+                throw new RejectedException(e);
             }
         }
     }
@@ -74,7 +74,7 @@ record JmsLibraryClient(Protocol protocol, String endpoint, Credential login) im
                 session.getXAResource().end(xid, XAResource.TMSUCCESS);
                 session.getXAResource().prepare(xid);
             } catch (JMSException | XAException e) {
-                throw new RejectedException(e.toString());
+                throw new RejectedException(e);
             }
         }
     }

@@ -27,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /**
  * The cluster of a round, with a login for the producers and one for the consumers of each zone. If the tenant is
@@ -36,6 +37,7 @@ final class ModelCluster implements AutoCloseable {
     private static final String ZONES = "abc";
     private static final String KEY = "keyOfTheModel";
     private static final Duration START_MAX = Duration.ofMinutes(3);
+    private static final int WARNINGS_MAX = 15;
 
     private final LocalCluster cluster;
     private final Path directory;
@@ -280,6 +282,15 @@ final class ModelCluster implements AutoCloseable {
         assertThat(new ClusterBalance(cluster).violations())
                 .as("messages that are unaccounted for")
                 .isEmpty();
+    }
+
+    /** Returns the last lines in which the nodes warn or report a closed connection. */
+    String recentWarnings() {
+        var lines = cluster.nodes().stream()
+                .flatMap(node -> node.output().lines())
+                .filter(Pattern.compile("WARN|ERROR|Clos(ed|ing) .*connection").asPredicate())
+                .toList();
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - WARNINGS_MAX), lines.size()));
     }
 
     void keepLogs(Path target) throws IOException {

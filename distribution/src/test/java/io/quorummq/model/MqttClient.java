@@ -43,7 +43,7 @@ public record MqttClient(String endpoint, Credential login) implements Client {
                 throw new RejectedException("reason code " + token.getReasonCodes()[0]);
             }
         } catch (MqttException e) {
-            throw new RejectedException(e.toString());
+            throw new RejectedException(e);
         } finally {
             close(client);
         }

@@ -78,7 +78,9 @@ import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
+import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActivateCallback;
@@ -421,7 +423,15 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         if (client != null && getAddressInfo(name) == null && !(client instanceof DelegatedLogin)) {
             security.requireLocal(CredentialSecurityManager.idOf(client), name);
         }
+        var bindings = force ? List.copyOf(getPostOffice().getDirectBindings(name)) : List.<Binding>of();
         super.removeAddressInfo(name, client, force);
+        for (var binding : bindings) {
+            // Artemis deletes these queues without telling the plugins, which would keep their state forever.
+            if (binding instanceof LocalQueueBinding local) {
+                callBrokerQueuePlugins(
+                        plugin -> plugin.afterDestroyQueue(local.getQueue(), name, null, false, true, false));
+            }
+        }
     }
 
     /** Removes an address. Artemis passes no client for a temporary address only when its owner has disconnected. */

@@ -79,10 +79,11 @@ public final class DefinitionsImport {
     private void planTenants(Definitions wanted) {
         var existing = new LinkedHashMap<String, Definition>();
         DefinitionsExporter.tenants(client).forEach(tenant -> existing.put(tenant.name(), tenant));
+        var planner = new TenantImportPlanner(this, DefinitionsExporter.spreadsAutomatically(client));
         for (var tenant : wanted.all(DefinitionSection.TENANTS)) {
             var present = existing.remove(tenant.name());
             check(tenant, () -> {
-                new TenantImportPlanner(this).planChanges(tenant, present);
+                planner.planChanges(tenant, present);
                 planObjects(planOf(tenant, wanted.of(tenant), present != null), tenant.name());
             });
         }

@@ -79,12 +79,14 @@ final class AutoSplitTest {
             var file = Files.writeString(
                     directory.resolve("whole.json"),
                     "{\"format\": 1, \"tenants\": [{\"tenantName\": \"default\", \"spread\": false}]}");
-            assertThat(cluster.command("definitions", "import", file.toString()))
-                    .contains("spread=");
+            assertThat(cluster.command("definitions", "import", file.toString()).contains("spread="))
+                    .as("the import changes the tenant")
+                    .isEqualTo(spreads);
             assertThat(cluster.command("definitions", "import", file.toString()))
                     .doesNotContain("spread=");
-            assertThat(cluster.command("definitions", "export", "--all-tenants"))
-                    .contains("\"spread\"");
+            assertThat(cluster.command("definitions", "export", "--all-tenants").contains("\"spread\""))
+                    .as("the export has the setting")
+                    .isEqualTo(spreads);
             send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
 
             assertThat(awaitPlan(cluster, reason)).contains("quorummq tenant set default spread=1");

@@ -22,6 +22,7 @@ public final class DescribeTenants implements Action {
         var list = ListRequest.of(params, queues.inventory());
         var withShard = queues.seesShards();
         var seesAll = queues.seesAllTenants();
+        var spreads = seesAll && queues.tenantDirectory().spreadsAutomatically();
         var after = Pagination.after(params).orElse("");
         CompletionStage<PartialStatistics> statistics = params.allowsPartial()
                 ? queues.partialTenantStatistics()
@@ -36,6 +37,9 @@ public final class DescribeTenants implements Action {
                             one -> one.tenant().name().value(),
                             one -> members(one, withShard, unavailable))
                     .flag("allTenants", seesAll);
+            if (spreads) {
+                page.flag("automaticSpread", true);
+            }
             return (unavailable.isEmpty() ? page : page.put(ReplyMerger.UNAVAILABLE_SHARDS, unavailable)).reply();
         });
     }

@@ -132,7 +132,8 @@ final class SimulatedProcess {
                 firstElection,
                 node::isDiskFull);
         leaders = new LeaderDirectory(self, shards, () -> !node.isDiskFull(), peers, scheduler);
-        tenants = new TenantPlacement(shards, layout, FeatureLevel.LATEST, id -> Optional.empty(), scheduler);
+        tenants = new TenantPlacement(
+                shards, layout, FeatureLevel.LATEST, id -> Optional.empty(), scheduler, level -> true);
         var list = new ArrayList<NodeService>(
                 List.of(layout, newShardCheck, dataReplicas, splits, leaders, firstElection, tenants));
         list.add(new EmptyOutboxes());

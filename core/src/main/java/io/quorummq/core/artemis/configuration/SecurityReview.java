@@ -65,6 +65,11 @@ public final class SecurityReview {
         var transport = new Transport(Kind.ACCEPTOR, String.valueOf(acceptor.getName()));
         tlsOptions(transport, acceptor);
         proxyOptions(transport, acceptor);
+        try {
+            var unused = RedirectAddress.of(acceptor);
+        } catch (ConfigurationException e) {
+            findings.add(ConfigFinding.mistake(place(transport, RedirectAddress.OPTION) + ": " + e.getMessage()));
+        }
         UnsupportedOption.findIn(
                 acceptor, (option, text) -> findings.add(ConfigFinding.warning(describe(transport, option, text))));
         var probe = AcceptorProbe.of(acceptor);

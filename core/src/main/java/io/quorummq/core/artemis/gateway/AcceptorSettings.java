@@ -6,6 +6,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.AcceptorProtocols;
+import io.quorummq.core.artemis.configuration.RedirectAddress;
 import io.quorummq.core.artemis.configuration.TrustedProxies;
 import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.artemis.security.AcceptorSecurity;
@@ -26,6 +27,7 @@ final class AcceptorSettings {
     private final TransportConfiguration acceptor;
     private final Optional<AcceptorTls> tls;
     private final Optional<TrustedProxies> proxies;
+    private final Optional<RedirectAddress> redirectAddress;
     private final Optional<String> saslMechanisms;
     private final boolean isNoDelay;
     private final int sendBufferBytes;
@@ -36,6 +38,7 @@ final class AcceptorSettings {
         this.acceptor = acceptor;
         tls = AcceptorTls.of(acceptor);
         proxies = TrustedProxies.of(acceptor);
+        redirectAddress = RedirectAddress.of(acceptor);
         saslMechanisms = Optional.ofNullable(acceptor.getCombinedParams().get(AcceptorSecurity.SASL_MECHANISMS))
                 .map(Object::toString);
         isNoDelay = flag(acceptor, TransportConstants.TCP_NODELAY_PROPNAME, TransportConstants.DEFAULT_TCP_NODELAY);
@@ -124,6 +127,10 @@ final class AcceptorSettings {
     /** Returns the sources that must send a PROXY header, or empty if the PROXY protocol is not enabled. */
     Optional<TrustedProxies> proxies() {
         return proxies;
+    }
+
+    Optional<RedirectAddress> redirectAddress() {
+        return redirectAddress;
     }
 
     /** Applies the socket options to the connection of a client. */

@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
+import io.quorummq.core.artemis.connection.handshake.LeaderRedirects;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.gateway.login.LoginScanner;
 import io.quorummq.core.artemis.gateway.login.OpeningSettings;
@@ -61,6 +62,7 @@ final class GatewayAcceptor extends NettyAcceptor {
     private final ExternalLogins logins;
     private final FeatureLevel level;
     private final Runnable onChange;
+    private final Optional<LeaderRedirects> redirects;
     private final Set<Channel> local = ConcurrentHashMap.newKeySet();
 
     /** The id of the relaying node for each relayed connection. */
@@ -100,6 +102,7 @@ final class GatewayAcceptor extends NettyAcceptor {
         this.logins = logins;
         this.level = level;
         this.onChange = onChange;
+        this.redirects = port.settings().redirectAddress().map(LeaderRedirects::new);
         if (logins.needsPasswords()) {
             acceptSaslMechanisms(port.settings().saslMechanisms(true));
         }
@@ -165,6 +168,11 @@ final class GatewayAcceptor extends NettyAcceptor {
         if (logins.isEnabled()) {
             channel.pipeline().addLast(newLoginGate(channel, client));
         }
+        // While TLS is being enabled node by node, a client's own port may differ from this one.
+        redirects
+                .filter(declared ->
+                        (client.tls() != null) == port.settings().tls().isPresent())
+                .ifPresent(declared -> declared.register(channel, relayingNode.isPresent()));
         transfer(channel);
         relayingNode.ifPresent(node -> ConnectionDrain.markRelayed(channel));
         relayingNode.ifPresentOrElse(node -> relayed.put(channel, node), () -> local.add(channel));

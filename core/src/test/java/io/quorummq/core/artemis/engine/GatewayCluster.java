@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.awaitility.core.ThrowingRunnable;
 
@@ -27,6 +29,10 @@ import org.awaitility.core.ThrowingRunnable;
  */
 public final class GatewayCluster implements AutoCloseable {
     public static final String HOST = "127.0.0.1";
+
+    /** Stands for the port of an acceptor at the end of its options. */
+    public static final String OWN_PORT = "9";
+
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final String ALL = acceptor("all", "protocols=CORE,AMQP,STOMP,MQTT");
@@ -75,7 +81,11 @@ public final class GatewayCluster implements AutoCloseable {
         var xml = "<configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'><acceptors>" + acceptors
                 + moreAcceptors + "</acceptors>" + PATIENT_DRAIN + "</core></configuration>";
         while (xml.contains(":1?")) {
-            xml = xml.replaceFirst(":1\\?", ":" + FreePort.next() + "?");
+            var port = FreePort.next();
+            xml = Pattern.compile(":1\\?([^<]*)")
+                    .matcher(xml)
+                    .replaceFirst(found -> Matcher.quoteReplacement(
+                            ":" + port + "?" + found.group(1).replaceFirst(":" + OWN_PORT + "$", ":" + port)));
         }
         var file = Files.writeString(home.resolve("gateway.xml"), xml);
         var gateway = new Gateway(BrokerConfiguration.read(file, home), budget, nanos::get);

@@ -70,6 +70,9 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             var usage = limits.of(connection);
             var endpoints = new EndpointLimits(context, usage, limits);
             context.addEventHandler(endpoints);
+            if (amqp.getTransportConnection() instanceof NettyConnection netty) {
+                context.addEventHandler(new RedirectHandler(context, netty.getChannel()));
+            }
             context.addEventHandler(new SoleConnectionCheck(context, remote, steps));
             context.addEventHandler(steps);
             usage.whenClosed(() -> context.runLater(endpoints::releaseAll));

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import io.quorummq.core.ConfigurationException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
+
+/** The address at which all AMQP clients of an acceptor can reach it on this node. */
+public record RedirectAddress(String host, int port) {
+    static final String OPTION = "amqpRedirectAddress";
+
+    private static final Pattern FORMAT =
+            Pattern.compile("([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]):([1-9][0-9]{0,4})");
+    private static final int PORT_MAX = 65_535;
+
+    /**
+     * Returns the address that the acceptor declares, if any.
+     *
+     * @throws ConfigurationException if it is invalid
+     */
+    public static Optional<RedirectAddress> of(TransportConfiguration acceptor) {
+        var text = String.valueOf(acceptor.getCombinedParams().getOrDefault(OPTION, ""));
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        var parts = FORMAT.matcher(text);
+        if (!parts.matches() || parts.group(1).equals("0.0.0.0") || Integer.parseInt(parts.group(2)) > PORT_MAX) {
+            throw new ConfigurationException("acceptor '" + acceptor.getName() + "': " + OPTION + " is '" + text
+                    + "'; allowed: the host and port at which clients reach this node, such as mq1.example.com:5672");
+        }
+        return Optional.of(new RedirectAddress(parts.group(1), Integer.parseInt(parts.group(2))));
+    }
+
+    @Override
+    public String toString() {
+        return host + ":" + port;
+    }
+}

@@ -34,6 +34,7 @@ final class ScramSecrets {
     private final Credentials credentials;
     private final byte[] processKey = new byte[KEY_BYTES];
     private final ConcurrentMap<String, List<ScramSecret>> derived = new ConcurrentHashMap<>();
+    private volatile int sizeAfterSweep;
 
     ScramSecrets(Credentials credentials, SecureRandom random) {
         this.credentials = credentials;
@@ -53,6 +54,11 @@ final class ScramSecrets {
         if (credential.isEmpty()) {
             derived.remove(user);
             return List.of();
+        }
+        if (derived.size() > 2 * sizeAfterSweep) {
+            // A removed user need not ever try to log in again.
+            derived.keySet().removeIf(id -> credentials.find(id).isEmpty());
+            sizeAfterSweep = derived.size();
         }
         var keys = credential.get().plaintextKeys();
         return derived.compute(

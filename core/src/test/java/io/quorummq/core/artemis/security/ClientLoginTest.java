@@ -265,6 +265,19 @@ final class ClientLoginTest {
     }
 
     @Test
+    void scramSecretOfRemovedCredentialIsForgotten() {
+        var secrets = broker.securityManager().scramSecrets();
+        credentials.put("other", new Credential("other", "other-key"));
+        var first = secrets.of("AKIDknown");
+        credentials.remove("AKIDknown");
+
+        secrets.of("other");
+
+        credentials.put("AKIDknown", KNOWN);
+        assertThat(secrets.of("AKIDknown")).isNotSameAs(first);
+    }
+
+    @Test
     void scramDoesNotRevealWhichUsersExist() {
         var secrets = broker.securityManager().scramSecrets();
 

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.extension.DeferredQueues;
+import io.quorummq.core.artemis.extension.QueueDependents;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
@@ -428,8 +429,12 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         for (var binding : bindings) {
             // Artemis deletes these queues without telling the plugins, which would keep their state forever.
             if (binding instanceof LocalQueueBinding local) {
-                callBrokerQueuePlugins(
-                        plugin -> plugin.afterDestroyQueue(local.getQueue(), name, null, false, true, false));
+                callBrokerQueuePlugins(plugin -> {
+                    if (plugin instanceof QueueDependents dependents) {
+                        dependents.afterForcedRemoval(local.getQueue());
+                    }
+                    plugin.afterDestroyQueue(local.getQueue(), name, null, false, true, false);
+                });
             }
         }
     }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueDependents;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -26,13 +27,12 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Restores topics and subscriptions on each new leader before the first message is accepted. */
-public final class TopicEngine implements SendStep.Provider, ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
+public final class TopicEngine implements SendStep.Provider, QueueDependents, ActiveMQServerAddressPlugin {
     private static final Logger LOG = LoggerFactory.getLogger(TopicEngine.class);
 
     private final ActiveMQServer server;

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.catalog;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.QueueDependents;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
@@ -15,7 +16,6 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * queue after its deletion would hit this one. This restriction is stored durably before that deletion begins, so it
  * survives every failover that the deletion survives.
  */
-public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugin {
+public final class CaseConflicts implements EnginePart, QueueDependents {
     private static final Logger LOG = LoggerFactory.getLogger(CaseConflicts.class);
 
     private final ActiveMQServer server;

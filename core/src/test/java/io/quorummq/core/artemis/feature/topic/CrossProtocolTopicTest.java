@@ -279,9 +279,12 @@ class CrossProtocolTopicTest {
         assertThat(clients.receive(Protocol.CORE, "unused")).isEqualTo("makes the queue");
         topics.subscribe("sources", "to-deleted", "deleted");
         topics.subscribe("sources", "to-unused", "unused");
+        engine.create("forced", QueueAttributes.DEFAULT);
+        topics.subscribe("sources", "to-forced", "forced");
 
         now(engine.broker().delete(engine.find("deleted")));
         var server = engine.server();
+        server.removeAddressInfo(SimpleString.of("forced"), null, true);
         server.locateQueue("unused").setSwept(true);
         server.destroyQueue(SimpleString.of("unused"), null, true, false, false);
         topics.publish("sources", "still");
@@ -293,6 +296,7 @@ class CrossProtocolTopicTest {
                 .containsExactly("to-unused");
         assertThat(engine.take("unused", 1)).containsExactly("still");
         assertThat(engine.broker().find(new QueueName("deleted"))).isEmpty();
+        assertThat(engine.broker().find(new QueueName("forced"))).isEmpty();
     }
 
     @Test

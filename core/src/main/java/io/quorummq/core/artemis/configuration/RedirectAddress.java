@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
+import io.netty.util.NetUtil;
 import io.quorummq.core.ConfigurationException;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -10,8 +11,8 @@ import org.apache.activemq.artemis.api.core.TransportConfiguration;
 public record RedirectAddress(String host, int port) {
     static final String OPTION = "amqpRedirectAddress";
 
-    private static final Pattern FORMAT =
-            Pattern.compile("([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]):([1-9][0-9]{0,4})");
+    private static final Pattern FORMAT = Pattern.compile("(.{1,253}):([1-9][0-9]{0,4})");
+    private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]*");
     private static final int PORT_MAX = 65_535;
 
     /**
@@ -25,11 +26,19 @@ public record RedirectAddress(String host, int port) {
             return Optional.empty();
         }
         var parts = FORMAT.matcher(text);
-        if (!parts.matches() || parts.group(1).equals("0.0.0.0") || Integer.parseInt(parts.group(2)) > PORT_MAX) {
+        if (!parts.matches() || !isHost(parts.group(1)) || Integer.parseInt(parts.group(2)) > PORT_MAX) {
             throw new ConfigurationException("acceptor '" + acceptor.getName() + "': " + OPTION + " is '" + text
                     + "'; allowed: the host and port at which clients reach this node, such as mq1.example.com:5672");
         }
         return Optional.of(new RedirectAddress(parts.group(1), Integer.parseInt(parts.group(2))));
+    }
+
+    /** Returns whether the text names one host. An IPv6 address must be in brackets. */
+    private static boolean isHost(String text) {
+        var address = NetUtil.createInetAddressFromIpAddressString(text);
+        return address == null
+                ? HOST_NAME.matcher(text).matches()
+                : !address.isAnyLocalAddress() && text.contains(":") == text.startsWith("[");
     }
 
     @Override

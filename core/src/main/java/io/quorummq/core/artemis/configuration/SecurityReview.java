@@ -65,11 +65,7 @@ public final class SecurityReview {
         var transport = new Transport(Kind.ACCEPTOR, String.valueOf(acceptor.getName()));
         tlsOptions(transport, acceptor);
         proxyOptions(transport, acceptor);
-        try {
-            var unused = RedirectAddress.of(acceptor);
-        } catch (ConfigurationException e) {
-            findings.add(ConfigFinding.mistake(place(transport, RedirectAddress.OPTION) + ": " + e.getMessage()));
-        }
+        redirectOption(transport, acceptor);
         UnsupportedOption.findIn(
                 acceptor, (option, text) -> findings.add(ConfigFinding.warning(describe(transport, option, text))));
         var probe = AcceptorProbe.of(acceptor);
@@ -86,6 +82,18 @@ public final class SecurityReview {
                 findings.add(ConfigFinding.warning(describe(
                         transport, option, option + effect + ": every credential can log in on every acceptor")));
             }
+        }
+    }
+
+    private void redirectOption(Transport transport, TransportConfiguration acceptor) {
+        var option = RedirectAddress.OPTION;
+        try {
+            if (RedirectAddress.of(acceptor).isPresent() && !AcceptorProtocols.serves(acceptor, "AMQP")) {
+                findings.add(
+                        ConfigFinding.warning(describe(transport, option, option + " has no effect without AMQP")));
+            }
+        } catch (ConfigurationException e) {
+            findings.add(ConfigFinding.mistake(place(transport, option) + ": " + e.getMessage()));
         }
     }
 

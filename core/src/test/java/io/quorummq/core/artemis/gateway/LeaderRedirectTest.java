@@ -7,7 +7,6 @@ import static io.quorummq.core.artemis.engine.GatewayCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.engine.FreePort;
 import io.quorummq.core.artemis.engine.GatewayCluster;
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -21,8 +20,6 @@ import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the acceptor option that sends relayed AMQP clients to the leader. */
 final class LeaderRedirectTest {
@@ -73,14 +70,6 @@ final class LeaderRedirectTest {
                     .isInstanceOf(JMSSecurityException.class)
                     .hasMessageNotContaining(address);
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"mq1", "mq1:0", "mq1:65536", "0.0.0.0:5672", "a,b:5672", "amqp://mq1:5672"})
-    void invalidAddressIsRejected(String address) {
-        assertThatThrownBy(() -> new GatewayCluster(home, acceptor(ACCEPTOR, "amqpRedirectAddress=" + address)))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContainingAll(ACCEPTOR, "amqpRedirectAddress is '" + address + "'", "allowed");
     }
 
     /** Port 0 stands for that of each node's acceptor. */

@@ -7,12 +7,15 @@ import io.quorummq.core.artemis.configuration.RedirectAddress;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which relayed clients of one acceptor are asked to connect to this node directly. A client that returns through
  * a relay instead could not follow the redirect, and is served, so that a wrong address locks no client out.
  */
 public final class LeaderRedirects {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderRedirects.class);
     private static final AttributeKey<Arrival> ARRIVAL = AttributeKey.valueOf(LeaderRedirects.class, "arrival");
     private static final int REMEMBERED_MAX = 10_000;
 
@@ -20,6 +23,8 @@ public final class LeaderRedirects {
 
     /** The hash codes of the IDs of the clients that have been redirected and have not returned yet, oldest first. */
     private final Set<Integer> redirected = new LinkedHashSet<>();
+
+    private boolean hasWarned;
 
     private record Arrival(LeaderRedirects redirects, boolean isRelayed) {}
 
@@ -40,7 +45,14 @@ public final class LeaderRedirects {
     }
 
     private synchronized boolean shouldRedirect(Integer client, boolean isRelayed) {
-        if (redirected.remove(client) || !isRelayed) {
+        var hasReturned = redirected.remove(client);
+        if (hasReturned && isRelayed && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "An AMQP client that was redirected to {} has returned through another node, and is relayed. Check that clients can reach this amqpRedirectAddress and follow redirects. This is logged only once.",
+                    address);
+        }
+        if (hasReturned || !isRelayed) {
             return false;
         }
         if (redirected.size() == REMEMBERED_MAX) {

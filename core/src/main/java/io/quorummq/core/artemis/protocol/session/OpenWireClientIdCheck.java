@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.protocol.session;
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerSessionPlugin;
@@ -17,14 +18,30 @@ public record OpenWireClientIdCheck(ActiveMQServer server, DeferredResponses res
         implements ActiveMQServerSessionPlugin {
     @Override
     public void afterCreateSession(ServerSession session) {
-        if (session instanceof TenantSession created
-                && created.beginsOpenWireTransactions
-                && created.remote().isPresent()) {
+        if (!(session instanceof TenantSession created && created.beginsOpenWireTransactions)) {
+            return;
+        }
+        releaseIdIfClosedMeanwhile(session.getRemotingConnection());
+        if (created.remote().isPresent()) {
             try {
                 check(created);
             } catch (ReflectiveOperationException e) {
                 throw new LinkageError("cannot read the state of an OpenWire connection", e);
             }
+        }
+    }
+
+    /**
+     * Artemis registers the client ID after this session, on the network thread. If another thread closes the connection
+     * before that, the ID would stay in use until the next failover.
+     */
+    private void releaseIdIfClosedMeanwhile(RemotingConnection connection) {
+        if (connection.getTransportConnection() instanceof NettyConnection netty) {
+            netty.getChannel().eventLoop().execute(() -> {
+                if (server.getRemotingService().getConnection(connection.getID()) == null) {
+                    connection.destroy();
+                }
+            });
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.configuration;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.connection.handshake.RedirectAddress;
 import io.quorummq.core.file.PropertiesFile.Entry;
 import java.util.ArrayList;
 import java.util.List;

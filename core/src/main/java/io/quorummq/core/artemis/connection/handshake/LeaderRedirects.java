@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.connection.handshake;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
-import io.quorummq.core.artemis.configuration.RedirectAddress;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;

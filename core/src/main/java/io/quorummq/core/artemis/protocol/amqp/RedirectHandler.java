@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.protocol.amqp;
 
 import io.netty.channel.Channel;
-import io.quorummq.core.artemis.configuration.RedirectAddress;
 import io.quorummq.core.artemis.connection.handshake.LeaderRedirects;
+import io.quorummq.core.artemis.connection.handshake.RedirectAddress;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.configuration;
+package io.quorummq.core.artemis.connection.handshake;
 
 import io.netty.util.NetUtil;
 import io.quorummq.core.ConfigurationException;
@@ -9,7 +9,7 @@ import org.apache.activemq.artemis.api.core.TransportConfiguration;
 
 /** The address at which all AMQP clients of an acceptor can reach it on this node. */
 public record RedirectAddress(String host, int port) {
-    static final String OPTION = "amqpRedirectAddress";
+    public static final String OPTION = "amqpRedirectAddress";
 
     private static final Pattern FORMAT = Pattern.compile("(.{1,253}):([1-9][0-9]{0,4})");
     private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]*");

@@ -18,7 +18,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
@@ -53,7 +52,6 @@ import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
 import org.apache.activemq.artemis.core.server.management.impl.ManagementServiceImpl;
 import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPConnectionCallback;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
 import org.apache.activemq.artemis.protocol.amqp.connect.mirror.AckManager;
@@ -194,8 +192,6 @@ public final class ArtemisFields {
     // AMQP
     public static final VarHandle AMQP_CONNECTION_PROPERTIES =
             handle(AMQPConnectionContext.class, "connectionProperties", Map.class);
-    public static final VarHandle AMQP_CLIENT_ID_REGISTERED =
-            handle(AMQPConnectionCallback.class, "registeredConnectionId", AtomicBoolean.class);
     public static final VarHandle PROTON_REMOTE_CONTAINER =
             handle(ConnectionImpl.class, "_remoteContainer", String.class);
     public static final VarHandle PROTON_DECODER = handle(TransportImpl.class, "_decoder", DecoderImpl.class);

@@ -6,7 +6,6 @@ import io.quorummq.core.artemis.connection.handshake.LeaderRedirects;
 import io.quorummq.core.artemis.connection.handshake.RedirectAddress;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
@@ -26,16 +25,22 @@ record RedirectHandler(AMQPConnectionContext connection, Channel channel) implem
     }
 
     private void redirect(Connection opened, RedirectAddress address) {
-        // The client's next connection can arrive before this one has closed, and would find its client ID in use.
-        var isRegistered =
-                (AtomicBoolean) ArtemisFields.AMQP_CLIENT_ID_REGISTERED.get(connection.getConnectionCallback());
-        if (isRegistered.getAndSet(false)) {
-            connection.getProtocolManager().getServer().removeClientConnection(opened.getRemoteContainer());
-        }
+        releaseClientId(opened);
         var condition = new ErrorCondition(ConnectionError.REDIRECT, "Connect to the leader at " + address);
         condition.setInfo(Map.of(AmqpSupport.NETWORK_HOST, address.host(), AmqpSupport.PORT, address.port()));
         opened.setCondition(condition);
         opened.setProperties(Map.of(AmqpSupport.CONNECTION_OPEN_FAILED, true));
         opened.close();
+    }
+
+    /**
+     * The client's next connection can arrive before this one has closed, and would find its ID in use. Artemis releases
+     * the ID that it has validated last when the connection closes, so that becomes another one.
+     */
+    private void releaseClientId(Connection opened) {
+        connection.getProtocolManager().getServer().removeClientConnection(opened.getRemoteContainer());
+        ArtemisFields.PROTON_REMOTE_CONTAINER.set(
+                opened, "redirected-" + channel.id().asLongText());
+        connection.getConnectionCallback().validateConnection(opened, connection.getSASLResult());
     }
 }

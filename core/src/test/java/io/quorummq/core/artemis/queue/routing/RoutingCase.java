@@ -221,6 +221,10 @@ final class RoutingCase {
             shard.configure(
                     target, settings -> settings.setAutoCreateQueues(false).setAutoCreateAddresses(false));
         }
+        // Bypasses the plugins, so that subscriptions stay as they do after an automatic deletion.
+        for (var queue : owner.server().getPostOffice().listQueuesForAddress(SimpleString.of(target))) {
+            queue.deleteQueue(true);
+        }
         owner.server().removeAddressInfo(SimpleString.of(target), null, true);
     }
 

@@ -141,7 +141,10 @@ final class IncomingFlowControlTest {
                     -1,
                     null);
             login.setChannelID(1);
-            client.write("ARTEMIS" + login.encode(null).byteBuf().toString(ISO_8859_1) + "\177\0\0\0");
+            client.write("ARTEMIS" + login.encode(null).byteBuf().toString(ISO_8859_1));
+            // A real client waits for its session too. Before the login, a much smaller limit applies.
+            await().atMost(PATIENCE).until(() -> engine.server().getSessionByID("name") != null);
+            client.write("\177\0\0\0");
             try {
                 client.write("x".repeat(5 << 20));
             } catch (IOException closed) {

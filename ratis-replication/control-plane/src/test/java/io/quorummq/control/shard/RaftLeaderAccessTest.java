@@ -83,7 +83,7 @@ final class RaftLeaderAccessTest {
                 .failsWithin(Duration.ofSeconds(20))
                 .withThrowableThat()
                 .withCauseInstanceOf(TimeoutException.class);
-        assertThat(call).isCancelled();
+        await().atMost(Duration.ofSeconds(20)).until(call::isCancelled); // The timer's thread cancels it.
     }
 
     @Test

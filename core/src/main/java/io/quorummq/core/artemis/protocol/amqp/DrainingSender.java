@@ -23,6 +23,7 @@ import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransa
 import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Modified;
 import org.apache.qpid.proton.amqp.messaging.Rejected;
+import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.transaction.TransactionalState;
 import org.apache.qpid.proton.amqp.transport.DeliveryState;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
@@ -140,10 +141,21 @@ final class DrainingSender extends ProtonServerSenderContext {
     public void close(boolean isByClient) throws ActiveMQAMQPException {
         acks.commit();
         var wasOpen = !isClosed();
-        super.close(isByClient);
-        if (wasOpen && isByClient && suspending != null) {
+        var endsSource = isByClient && !isAbandonedSubscription();
+        super.close(endsSource);
+        if (wasOpen && endsSource && suspending != null) {
             suspending.deleteQueue();
         }
+    }
+
+    /**
+     * Closing the link of a durable subscription deletes it. Qpid JMS unsubscribes with a link that has no source,
+     * however, and closes a subscriber's link only if opening it has timed out.
+     */
+    private boolean isAbandonedSubscription() {
+        return QpidJmsOutcomes.isQpidJms(sender)
+                && sender.getRemoteSource() instanceof Source source
+                && LinkSelectorRewriter.isSubscription(source);
     }
 
     @Override

@@ -43,7 +43,7 @@ final class LinkSelectorRewriter implements EventHandler {
      * Returns whether the source is a durable subscription. Artemis recreates a durable subscription if its selector
      * differs from the stored one.
      */
-    private static boolean isSubscription(Source source) {
+    static boolean isSubscription(Source source) {
         return source.getDurable() != null && source.getDurable() != TerminusDurability.NONE;
     }
 }

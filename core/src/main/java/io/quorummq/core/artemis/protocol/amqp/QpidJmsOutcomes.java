@@ -28,7 +28,7 @@ public final class QpidJmsOutcomes {
         return consumer.getProtocolContext() instanceof ProtonServerSenderContext link && isQpidJms(link.getSender());
     }
 
-    private static boolean isQpidJms(Sender link) {
+    static boolean isQpidJms(Sender link) {
         var client = link.getSession().getConnection().getRemoteProperties();
         return client != null && "QpidJMS".equals(client.get(AmqpSupport.PRODUCT));
     }

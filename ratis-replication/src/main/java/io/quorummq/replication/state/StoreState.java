@@ -109,7 +109,9 @@ public final class StoreState implements ReplicatedState, Replica {
 
     @Override
     public Outcome apply(long index, long term, ByteBuffer entry) {
-        var result = store().apply(new LogPosition(term, index), Entry.decode(entry));
+        var now = requireOpen();
+        var result = now.store.apply(new LogPosition(term, index), Entry.decode(entry));
+        now.store.writeBack(now.background);
         if (result instanceof ApplyResult.Dropped dropped) {
             LOG.warn(
                     "Dropped entry {} of the Raft log: {}, {}. All replicas drop the same entries, so their files stay identical",

@@ -115,6 +115,22 @@ final class DataFiles implements AutoCloseable {
         }
     }
 
+    /** Syncs a file ahead of its checkpoint, which reports a failure. */
+    void flush(FileId file) {
+        try {
+            var handle = acquireIfOpen(file);
+            if (handle != null) {
+                try {
+                    flush(handle);
+                } finally {
+                    release(handle);
+                }
+            }
+        } catch (IOException e) {
+            lost = new StoreFailureException("closing " + path(file), e);
+        }
+    }
+
     /** Fsyncs a file. Data that is written during the fsync counts as not synced. */
     private static void fsync(Handle handle) throws IOException {
         handle.written = false;
@@ -165,6 +181,11 @@ final class DataFiles implements AutoCloseable {
         }
     }
 
+    /** A file that is no longer open was synced or deleted. */
+    private synchronized @Nullable Handle acquireIfOpen(FileId file) throws IOException {
+        return handles.containsKey(file) ? acquire(file, false) : null;
+    }
+
     private synchronized Handle acquire(FileId file, boolean create) throws IOException {
         if (closed) {
             throw new IllegalStateException("the store is closed");
@@ -199,7 +220,7 @@ final class DataFiles implements AutoCloseable {
             if (handle.users == 0 && isMeant.test(handle)) {
                 handle.users++;
                 try {
-                    syncBeforeClosing(handle);
+                    flush(handle);
                 } finally {
                     handle.users--;
                 }
@@ -214,11 +235,8 @@ final class DataFiles implements AutoCloseable {
         }
     }
 
-    /**
-     * Syncs a file that is about to be closed. A failure is reported by the next fsync, because the caller only needed
-     * a free slot and is unrelated to this file.
-     */
-    private void syncBeforeClosing(Handle handle) {
+    /** Syncs a file for a caller that does not depend on it. A failure is reported by the next {@link #fsync}. */
+    private void flush(Handle handle) {
         if (!handle.written) {
             return;
         }

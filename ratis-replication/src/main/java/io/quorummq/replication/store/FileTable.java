@@ -20,16 +20,24 @@ public final class FileTable {
     private final DataFiles data;
     private final BlockChecksums blockSums;
     private final ChangedFiles changed;
+    private final Writeback writeback;
     private final Map<FileId, StoredFile> files = new ConcurrentHashMap<>();
     private final NavigableMap<FileName, StoredFile> names = new ConcurrentSkipListMap<>();
     private volatile FileId nextId;
     private boolean redo = true;
 
-    FileTable(FileId nextId, List<FileImage> images, DataFiles data, BlockChecksums blockSums, ChangedFiles changed) {
+    FileTable(
+            FileId nextId,
+            List<FileImage> images,
+            DataFiles data,
+            BlockChecksums blockSums,
+            ChangedFiles changed,
+            Writeback writeback) {
         this.nextId = nextId;
         this.data = data;
         this.blockSums = blockSums;
         this.changed = changed;
+        this.writeback = writeback;
         images.forEach(image -> put(new StoredFile(image, data, blockSums)));
     }
 
@@ -95,6 +103,7 @@ public final class FileTable {
         var target = target(file, offset, offset + bytes.remaining());
         if (target != null && bytes.hasRemaining()) {
             changed.written(file);
+            writeback.written(file, bytes.remaining());
             target.write(offset, bytes, redo);
         }
     }
@@ -165,6 +174,7 @@ public final class FileTable {
         file.delete();
         files.remove(file.id());
         changed.deleted(file.id());
+        writeback.deleted(file.id());
     }
 
     private @Nullable StoredFile target(FileId file, long from, long to) {

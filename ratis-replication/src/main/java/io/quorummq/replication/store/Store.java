@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files of one replica, which form the state machine behind the Raft log.
  *
- * <p>{@link #recover}, {@link #apply}, {@link #skip}, {@link #label}, {@link #checkpoint}, {@link #tableHash} and
- * {@link #logTruncatedAfter} must be called on the single apply thread. All other methods may be called from any thread.
+ * <p>{@link #recover}, {@link #apply}, {@link #skip}, {@link #label}, {@link #checkpoint}, {@link #writeBack},
+ * {@link #tableHash} and {@link #logTruncatedAfter} must be called on the single apply thread. All other methods may be
+ * called from any thread.
  *
  * <p>Applied bytes are only in the page cache. The state that survives a power failure is the newest finished
  * {@link Checkpoint}. At the next start, the log is replayed from the entry after it, over files that may already
@@ -37,6 +39,7 @@ public final class Store implements AutoCloseable {
 
     private final Disk disk;
     private final DataFiles data;
+    private final Writeback writeback;
     private final FileTable table;
     private final int blockBytes;
     private final ChangedFiles changed = new ChangedFiles();
@@ -71,7 +74,8 @@ public final class Store implements AutoCloseable {
                 List.of()));
         data = new DataFiles(disk, DataFiles.DIRECTORY, settings.openFilesMax());
         blockBytes = start.blockBytes();
-        table = new FileTable(start.nextId(), start.files(), data, new BlockChecksums(blockBytes), changed);
+        writeback = new Writeback(data);
+        table = new FileTable(start.nextId(), start.files(), data, new BlockChecksums(blockBytes), changed, writeback);
         fence = start.fence();
         clockMillis = start.clockMillis();
         labels = start.labels();
@@ -304,6 +308,17 @@ public final class Store implements AutoCloseable {
         var checkpoint = new Checkpoint(this, freeze(), changed.take(), data, disk);
         running = checkpoint;
         return checkpoint;
+    }
+
+    /**
+     * Continues the {@link Writeback} after an entry was applied.
+     *
+     * @param checkpoints the sequential executor that also runs the checkpoints, which report a failed flush
+     */
+    public void writeBack(Executor checkpoints) {
+        if (!redoing) {
+            writeback.advance(clockMillis, checkpoints);
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -235,6 +236,38 @@ final class StoreTest {
 
         assertThat(disk.fsyncs()).isEqualTo(before + 1);
         assertThat(store.checkpointed()).isEqualTo(LogPosition.START);
+    }
+
+    @Test
+    void flushesOnlyFilesThatHaveGrownAndStillExist() {
+        var third = SECOND.next();
+        var step = "x".repeat(Writeback.STEP_BYTES);
+        var synced = new ArrayList<String>();
+        disk.onSync(synced::add);
+
+        applyInPeriod(1, create(FIRST, "a"), create(SECOND, "b"), create(third, "c"));
+        applyInPeriod(2, write(FIRST, 0, step), write(SECOND, 0, step), write(third, 0, "small"));
+        applyInPeriod(3, new FileOperation.Delete(SECOND));
+        applyInPeriod(4);
+
+        assertThat(synced).containsExactly("data/" + FIRST);
+    }
+
+    @Test
+    void checkpointReportsFailedWriteback() {
+        applyInPeriod(1, create(FIRST, "a"), write(FIRST, 0, "x".repeat(Writeback.STEP_BYTES)));
+        disk.failAt(disk.steps() + 1, "Input/output error");
+
+        applyInPeriod(2);
+
+        assertThat(disk.hasFailed()).isTrue();
+        assertThatThrownBy(store.checkpoint()::finish).isInstanceOf(StoreFailureException.class);
+        assertThat(store.checkpointed()).isEqualTo(LogPosition.START);
+    }
+
+    private void applyInPeriod(int period, FileOperation... operations) {
+        apply(1, new Entry(1, period, period * Writeback.PERIOD_MILLIS, List.of(operations)));
+        store.writeBack(Runnable::run);
     }
 
     @Test

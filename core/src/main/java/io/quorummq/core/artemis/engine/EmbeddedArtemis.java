@@ -373,6 +373,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
             server.getServiceRegistry().addIncomingInterceptor(new CoreLoginInterceptor());
         }
         server.getServiceRegistry().addIncomingInterceptor(ReconnectTokens.interceptor());
+        server.getServiceRegistry()
+                .addIncomingInterceptor(server.admission().reconnects().reattachInterceptor());
         server.admission()
                 .reconnects()
                 .openWireInterceptor()

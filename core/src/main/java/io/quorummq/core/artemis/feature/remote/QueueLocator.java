@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -116,6 +117,7 @@ final class QueueLocator {
     /** Asks all candidates at once, and completes with the first queue that is found. */
     CompletableFuture<Search> search(SimpleString name) {
         var result = new CompletableFuture<Search>();
+        var isFound = new AtomicBoolean();
         var silent = new ConcurrentSkipListSet<>(candidates(name));
         if (context.server().locateQueue(CompositeAddress.extractQueueName(name)) == null) {
             silent.remove(context.shard());
@@ -129,8 +131,10 @@ final class QueueLocator {
             responses.add(response.thenAccept(values -> {
                 silent.remove(shard);
                 RemoteQueue.parse(values).ifPresent(found -> {
-                    remember(found.configuration());
-                    result.complete(new Search(Optional.of(found), List.of()));
+                    if (isFound.compareAndSet(false, true)) {
+                        remember(found.configuration());
+                        result.complete(new Search(Optional.of(found), List.of()));
+                    }
                 });
             }));
         }
@@ -155,6 +159,17 @@ final class QueueLocator {
                         .findAny()
                         .map(shard -> CompletableFuture.<Search>failedFuture(ShardUnavailableException.of(shard)))
                         .orElseGet(() -> CompletableFuture.completedFuture(search)));
+    }
+
+    /** Finds the address of a queue. Of two subscriptions with one name, the client means the one that it has found last. */
+    CompletableFuture<SimpleString> addressForDeletion(SimpleString name) {
+        var known = isPlaced(name) ? null : addresses.get(name);
+        var there = known == null
+                ? CompletableFuture.completedFuture(Optional.<RemoteQueue>empty())
+                : searchOwners(CompositeAddress.toFullyQualified(known, name)).thenApply(Search::queue);
+        return there.thenCompose(found -> found.map(queue ->
+                        CompletableFuture.completedFuture(queue.configuration().getAddress()))
+                .orElseGet(() -> placeConsumer(name, false).thenApply(Placement::address)));
     }
 
     /** Finds the owners of a consumer's queue. A wildcard subscription is created where an earlier attempt has not reached. */

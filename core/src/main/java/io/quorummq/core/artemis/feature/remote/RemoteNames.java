@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -40,6 +41,8 @@ public final class RemoteNames {
 
     /** The last queue that was reported as missing although a shard had not responded. */
     private volatile @Nullable SimpleString unconfirmed;
+
+    private volatile boolean isLastQueryIncomplete;
 
     RemoteNames(RemoteClient client, RemoteReplies replies, RemoteTargets targets) {
         this.sends = new RemoteSends(client, replies, targets);
@@ -77,12 +80,31 @@ public final class RemoteNames {
                         .completeOnTimeout(unanswered, PRODUCER_QUERY_MAX.toMillis(), TimeUnit.MILLISECONDS))
                 : client.await(() -> queues.isPlaced(name) ? queues.searchOwners(name) : queues.search(name));
         unconfirmed = search.silent().isEmpty() ? null : CompositeAddress.extractQueueName(name);
+        isLastQueryIncomplete = !search.silent().isEmpty();
         if (search.queue().isEmpty() && client.isCore()) {
             return Optional.empty();
         }
         return Optional.of(resultOf(
                 search.queue().orElseGet(() -> new RemoteQueue(QueueConfiguration.of(name), 0, 0)),
                 search.queue().isPresent()));
+    }
+
+    /** Resets {@link #isLastQueryIncomplete}, as must be done for a query that this shard answers by itself. */
+    public void forgetLastQuery() {
+        isLastQueryIncomplete = false;
+    }
+
+    /** Returns whether the queue that the client has queried last may exist, although it was reported as missing. */
+    public boolean isLastQueryIncomplete() {
+        return isLastQueryIncomplete;
+    }
+
+    /** Keeps an attempt to unsubscribe from reporting success when the subscription may be on a shard that has not responded. */
+    public void requireCompleteQuery() throws ActiveMQException {
+        if (isLastQueryIncomplete) {
+            throw new ShardUnavailableException(
+                    "a shard that may have the subscription is unavailable; unsubscribe again later");
+        }
     }
 
     /** Runs work that looks for an existing subscription by its name, and so also waits for the shards that are slow. */
@@ -229,7 +251,7 @@ public final class RemoteNames {
      */
     public void deleteQueue(SimpleString name, boolean isOfSession) throws Exception {
         var operation = isOfSession ? Frame.Operation.DELETE_QUEUE : Frame.Operation.DESTROY_QUEUE;
-        var address = client.await(() -> queues.placeConsumer(name, false)).address();
+        var address = client.await(() -> queues.addressForDeletion(name));
         awaitEarlierSends(address);
         client.await(() -> Futures.allOf(queues.shardsOf(address).stream()
                 .map(shard -> client.request(shard, operation, name.toString())

@@ -69,7 +69,7 @@ final class DrainingSenderInstaller implements EventHandler {
 
     private Runnable inTwoSteps(Sender sender, RemoteNames others) throws Exception {
         var session = connection.getSessionExtension(sender.getSession());
-        var controller = new SuspendingController(session, sender, steps);
+        var controller = new SuspendingController(session, sender, steps, others);
         var link = new DrainingSender(connection, sender, session, refusals, controller);
         RunnableEx prepare = () -> {
             sender.setSource(sender.getRemoteSource());

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.core.server.Consumer;
@@ -9,6 +10,8 @@ import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFound
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.DefaultSenderController;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
+import org.apache.activemq.artemis.utils.RunnableEx;
+import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.transport.AmqpError;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.Sender;
@@ -19,14 +22,16 @@ final class SuspendingController extends DefaultSenderController {
     private final AMQPSessionContext session;
     private final Sender sender;
     private final BlockingSteps steps;
+    private final RemoteNames others;
     private @Nullable Consumer consumer;
     private @Nullable Exception failure;
 
-    SuspendingController(AMQPSessionContext session, Sender sender, BlockingSteps steps) {
+    SuspendingController(AMQPSessionContext session, Sender sender, BlockingSteps steps, RemoteNames others) {
         super(session, sender, session.getAMQPConnectionContext().getRemoteContainer());
         this.session = session;
         this.sender = sender;
         this.steps = steps;
+        this.others = others;
     }
 
     /** Creates the consumer, and keeps the outcome for {@link #init}. The consumer has no credit until then. */
@@ -56,7 +61,14 @@ final class SuspendingController extends DefaultSenderController {
 
     /** Deletes the queue that ends with the link, if there is one, before the client learns that its link is closed. */
     void deleteQueue() {
-        steps.suspend(steps.start(session, () -> super.close(true)), true, error -> {
+        RunnableEx deletion = () -> {
+            others.forgetLastQuery();
+            super.close(true);
+            if (sender.getSource() instanceof Source source && LinkSelectorRewriter.isSubscription(source)) {
+                others.requireCompleteQuery();
+            }
+        };
+        steps.suspend(steps.start(session, deletion), true, error -> {
             if (error != null) {
                 sender.setCondition(conditionOf(error));
             }

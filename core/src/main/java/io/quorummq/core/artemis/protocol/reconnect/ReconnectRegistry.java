@@ -21,7 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
+import org.apache.activemq.artemis.api.core.Interceptor;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
+import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerSessionPlugin;
@@ -52,6 +54,9 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
 
     /** A replacement is rapid if it closes a connection that is younger than this. */
     private static final Duration RAPID_AGE = Duration.ofSeconds(10);
+
+    /** How long after a reconnect a call may arrive that the client began before it. */
+    private static final Duration REATTACH_PERIOD = Duration.ofMinutes(1);
 
     private final ActiveMQServer server;
     private final InstantSource clock;
@@ -84,6 +89,22 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
         } else {
             openWireId.ifPresent(id -> register(connection, session.getUsername(), id));
         }
+    }
+
+    /** Returns the interceptor for {@link #hasJustReattached}. It ignores the request for the first session, which precedes the login. */
+    public Interceptor reattachInterceptor() {
+        return (packet, connection) -> {
+            if (packet.getType() == PacketImpl.REATTACH_SESSION) {
+                Optional.ofNullable(open.get(connection)).ifPresent(known -> known.reattached = clock.instant());
+            }
+            return true;
+        };
+    }
+
+    /** Returns whether an Artemis client up to version 2.55 has just restored its sessions on this connection. */
+    public boolean hasJustReattached(RemotingConnection connection) {
+        var known = open.get(connection);
+        return known != null && known.reattached.isAfter(clock.instant().minus(REATTACH_PERIOD));
     }
 
     private TrackedConnection track(RemotingConnection connection) {
@@ -247,6 +268,7 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
 
         volatile CompletableFuture<Void> predecessorsGone = CompletableFuture.completedFuture(null);
         volatile boolean isEnding;
+        volatile Instant reattached = Instant.MIN;
         int rapidReplacements;
 
         TrackedConnection(RemotingConnection connection, ConnectionCleanup cleanup, Instant opened) {

@@ -16,7 +16,6 @@ import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
-import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.security.xa.SessionResourceManager;
 import io.quorummq.core.artemis.security.xa.XaErrors;
@@ -74,7 +73,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final SessionUsage usage;
     private final ReconnectTokens reconnectTokens;
     private final SessionResourceManager resources;
-    private final ClosedConsumerTracker closedConsumers = new ClosedConsumerTracker();
+    private final ClosedConsumerTracker closedConsumers;
 
     /** The consumers that a protocol has created for its own purposes, without a permission check. */
     private final Set<Long> uncheckedConsumers = ConcurrentHashMap.newKeySet();
@@ -132,6 +131,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
         this.usage = usage;
         this.reconnectTokens = admission.reconnectTokensOf(this);
+        this.closedConsumers = new ClosedConsumerTracker(server, this, admission.reconnects());
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNameResolver(
                 server,
@@ -200,6 +200,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (queue instanceof Remote remote) {
             return remote.owners().queryQueue(own).orElse(local);
         }
+        remote().ifPresent(RemoteNames::forgetLastQuery);
         return local.isExists() ? local : protocol.substituteQueue(own).orElse(local);
     }
 
@@ -303,7 +304,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             shardRules.requireLocal(queue.name());
         }
         var own = names.forArtemis(requested, queue);
-        if (closedConsumers.explainsDeletionOf(own) && DeletionRules.isJmsSession(server, this)) {
+        if (closedConsumers.explainsDeletionOf(own)) {
             return;
         }
         if (queue instanceof Remote remote) {

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.protocol.stomp;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -161,6 +162,7 @@ public final class StompSubscriptions {
         if (existing != null && !existing.getAddress().equals(topic)) {
             throw error("Durable subscription " + durableName + " belongs to another topic. Unsubscribe it first");
         }
+        var isNew = existing == null && (durableName == null || !isLastQueryIncomplete());
         var queue = existing == null ? createQueue(request, topic, durableName) : existing.getName();
         request.getHeadersMap()
                 .put(
@@ -170,7 +172,7 @@ public final class StompSubscriptions {
         try {
             start = artemis.onSubscribe(request);
         } catch (Exception e) {
-            if (existing == null) {
+            if (isNew) {
                 session.deleteQueue(queue, false);
             }
             throw e;
@@ -232,6 +234,14 @@ public final class StompSubscriptions {
     StompFrame unsubscribe(StompFrame request) throws Exception {
         var durableName = connection.getClientID() == null ? null : durableName(request);
         var durable = durableName == null ? null : durableQueue(durableName);
+        var others = ((TenantSession) session).remote();
+        if (durableName != null && others.isPresent()) {
+            try {
+                others.get().requireCompleteQuery();
+            } catch (ActiveMQException e) {
+                throw error(String.valueOf(e.getMessage()));
+            }
+        }
         var remoteQueues = session.getServerConsumers().stream()
                 .filter(consumer -> consumer instanceof RemoteConsumer
                         && consumer.getQueue().isTemporary())
@@ -251,10 +261,18 @@ public final class StompSubscriptions {
         // Artemis does not find the queue of a tenant, whose name has a prefix.
         if (error == null
                 && durable != null
-                && session.executeQueueQuery(durable.getName()).isExists()) {
+                && (session.executeQueueQuery(durable.getName()).isExists()
+                        || (isLastQueryIncomplete() && others.orElseThrow().isRemote(durable.getAddress())))) {
             session.deleteQueue(durable.getName());
         }
         return error;
+    }
+
+    private boolean isLastQueryIncomplete() {
+        return ((TenantSession) session)
+                .remote()
+                .filter(RemoteNames::isLastQueryIncomplete)
+                .isPresent();
     }
 
     /** Returns the queue of a durable subscription, or null if the subscription does not exist. */

@@ -9,7 +9,13 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
+import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
+import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
+import org.apache.activemq.artemis.core.protocol.core.impl.ChannelImpl;
+import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ReattachSessionMessage;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -69,6 +75,26 @@ public class QualifiedConsumerTest {
         }
 
         assertThat(queue("survivor")).isNotNull();
+    }
+
+    /** Sends what version 2.55 of the client sends if it reconnects while it closes a consumer. */
+    @Test
+    void deletionThatFollowsAReconnectNeedsAQuery() throws Exception {
+        subscribe("interrupted");
+
+        try (var restored = engine.core()) {
+            var session = (ActiveMQSession) restored.createSession();
+            var core = (ClientSessionInternal) session.getCoreSession();
+            ((CoreRemotingConnection) core.getConnection())
+                    .getChannel(ChannelImpl.CHANNEL_ID.SESSION.id, -1)
+                    .sendBlocking(new ReattachSessionMessage("previous", 0), PacketImpl.REATTACH_SESSION_RESP);
+
+            core.deleteQueue("interrupted");
+            assertThat(queue("interrupted")).isNotNull();
+
+            session.unsubscribe("interrupted");
+            assertThat(queue("interrupted")).isNull();
+        }
     }
 
     @Test

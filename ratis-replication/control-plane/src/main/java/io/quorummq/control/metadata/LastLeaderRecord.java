@@ -13,7 +13,7 @@ import java.util.Properties;
  * replicated files. Each new leader reads this record before it writes anything.
  *
  * @param label the label of the node that was the leader
- * @param level the cluster's feature level; see {@code docs/decisions/0019-levels.md}
+ * @param level the cluster's feature level; see {@code docs/decisions/0019-feature-levels.md}
  * @param foundingLevel the level at which the cluster was created, or 0 if that was not recorded
  */
 public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, int level, int foundingLevel) {

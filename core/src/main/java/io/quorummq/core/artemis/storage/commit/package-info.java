@@ -2,7 +2,7 @@
 /**
  * Ensures that no response gets ahead of the Raft log. State that the engine knows from memory, such as a duplicate id
  * or a completed transaction, is reported only once it is durable.
- * {@code docs/decisions/0018-no-answer-ahead-of-the-log.md} lists all such responses.
+ * {@code docs/decisions/0018-no-response-before-durability.md} lists all such responses.
  */
 @NullMarked
 package io.quorummq.core.artemis.storage.commit;

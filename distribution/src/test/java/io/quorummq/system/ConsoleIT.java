@@ -342,6 +342,7 @@ final class ConsoleIT {
         var bodies = shop.deadLetter("com.acme.payments", 24);
         shop.call("DeclareQueue", Map.of("queueName", "parked"));
         logIn(follower(), OPERATOR).click("Dead letters").click("Browse 24");
+        browser.awaitText("Apply to every waiting message in the queue (24)");
         browser.clickFirst(":4701,", "input")
                 .clickFirst(":4702,", "input")
                 .awaitText("2 selected messages")

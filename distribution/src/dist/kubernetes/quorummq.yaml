@@ -1,3 +1,4 @@
+# Deprecated: use the chart in ../helm for new clusters.
 # A QuorumMQ cluster of 3 to 15 nodes. Requires the secrets written by make-secrets: see docs/deployment/containers.md.
 apiVersion: v1
 kind: Service

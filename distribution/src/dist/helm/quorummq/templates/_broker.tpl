@@ -15,19 +15,33 @@ added if it is missing, and stores the result in xml.
 {{- range $key := keys $properties | sortAlpha | reverse -}}
 {{- $value := get $properties $key -}}
 {{- $text := ternary $value (toJson $value) (kindIs "string" $value) -}}
-{{- $new = regexReplaceAllLiteral (printf "\\s*<property key=\"%s\"[^>]*/>" (regexQuoteMeta $key)) $new "" -}}
+{{- $new = regexReplaceAllLiteral (printf `\s*<property\s%skey\s*=\s*["']%s["']%[1]s>(\s*</property\s*>)?` `([^>"']|"[^"]*"|'[^']*')*` (regexQuoteMeta $key)) $new "" -}}
 {{- $new = replace "</broker-plugin>" (printf "  <property key=\"%s\" value=\"%s\"/>\n      </broker-plugin>" (html $key) (html $text)) $new -}}
 {{- end -}}
 {{- $_ := set . "xml" (replace $old $new $xml) -}}
 {{- end -}}
 
+{{/* Takes a broker.xml. Removes its comments, and spells the tags that the other templates look for as the default file does. */}}
+{{- define "quorummq.normalizedXml" -}}
+{{- $xml := regexReplaceAllLiteral `(?s)<!--.*?-->` . "" -}}
+{{- $xml = regexReplaceAll `<(broker-plugin|acceptor)\s+(class-name|name)\s*=\s*["']([^"']*)["']\s*(/?)>` $xml `<${1} ${2}="${3}"${4}>` -}}
+{{- regexReplaceAll `</(broker-plugins?|acceptors?)\s+>` $xml `</${1}>` -}}
+{{- end -}}
+
 {{/* The default broker.xml, or that of the value files, with the other values applied. */}}
 {{- define "quorummq.brokerXml" -}}
-{{- $xml := get .Values.files "broker.xml" | default (.Files.Get "files/broker.xml") -}}
+{{- $xml := include "quorummq.normalizedXml" (get .Values.files "broker.xml") | default (.Files.Get "files/broker.xml") -}}
 {{- range list "</acceptors>" "</broker-plugins>" -}}
 {{- if not (contains . $xml) }}{{ fail (printf "files.\"broker.xml\" has no %s; start from the default etc/broker.xml" .) }}{{ end -}}
 {{- end -}}
-{{- $xml = replace "?protocols=CORE,AMQP;" (printf "?protocols=%s;" (join "," .Values.protocols)) $xml -}}
+{{- $protocols := join "," .Values.protocols -}}
+{{- if ne $protocols "CORE,AMQP" -}}
+{{- $list := `(<acceptor name="core">[^<]*[?;]protocols=)[^;&<\s]*` -}}
+{{- if not (or (regexMatch $list $xml) (contains "?protocols=CORE,AMQP;" $xml)) -}}
+{{- fail (printf "protocols is %s, but files.\"broker.xml\" has no acceptor 'core' with the option protocols; add it, or remove the value" $protocols) -}}
+{{- end -}}
+{{- $xml = regexReplaceAll $list $xml (print "${1}" $protocols) | replace "?protocols=CORE,AMQP;" (printf "?protocols=%s;" $protocols) -}}
+{{- end -}}
 {{- $settings := dict -}}
 
 {{- if .Values.tls.clients.enabled -}}

@@ -38,6 +38,11 @@ labels:
   {{- range slice . 2 }}{{ with . }}{{ toYaml . | nindent 2 }}{{ end }}{{ end }}
 {{- end -}}
 
+{{/* The annotations of an object that outlives the release. Argo CD would prune it in spite of Helm's policy. */}}
+{{- define "quorummq.kept" -}}
+annotations: {helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: "Prune=false,Delete=false"}
+{{- end -}}
+
 {{/* The client ports by name. */}}
 {{- define "quorummq.clientPorts" -}}
 {{- if or (not .Values.tls.clients.enabled) .Values.tls.clients.keepPlaintext }}

@@ -7,7 +7,7 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   {{- include "quorummq.metadata" (list $ "-backup" (dict "app.kubernetes.io/component" "backup")) | nindent 2 }}
-  annotations: {helm.sh/resource-policy: keep}
+  {{- include "quorummq.kept" . | nindent 2 }}
 spec:
   accessModes: [ReadWriteMany]
   {{- with .className }}

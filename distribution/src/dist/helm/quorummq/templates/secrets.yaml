@@ -11,7 +11,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   {{- include "quorummq.metadata" (initial .) | nindent 2 }}
-  annotations: {helm.sh/resource-policy: keep}
+  {{- include "quorummq.kept" . | nindent 2 }}
 immutable: true
 data:
   {{- range $key, $value := last . }}

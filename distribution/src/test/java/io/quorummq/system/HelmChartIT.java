@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xml.sax.InputSource;
+import javax.xml.xpath.XPathFactory;
+import java.io.StringReader;
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,15 +77,11 @@ final class HelmChartIT {
 
     @Test
     void nodeAcceptsTheRenderedConfiguration() throws Exception {
-        var files = object(
+        var xml = brokerXml(
                 render("backup.enabled=true,backup.intervalSeconds=2678400,protocols={CORE,MQTT},"
                         + "settings.QueuePlugin.queues-max=5000,settings.QueuePlugin.as-sent-addresses=a&b,"
                         + "settings.ReplicationPlugin.election-timeout-millis=900,"
-                        + "plugins[0].className=io.quorummq.plugins.EventLogWriter"),
-                "Secret",
-                "quorummq-files");
-        var xml =
-                new String(Base64.getDecoder().decode((String) files.map("data").get("broker.xml")), UTF_8);
+                        + "plugins[0].className=io.quorummq.plugins.EventLogWriter"));
         var launcher = DistributionLauncher.assembled(scratch);
         launcher.run("create", "node");
         Files.writeString(scratch.resolve("node/etc/broker.xml"), xml);
@@ -97,11 +98,57 @@ final class HelmChartIT {
     void specificPluginPropertyPrecedesTheWildcardThatMatchesIt() throws Exception {
         var objects = render(
                 "plugins[0].className=a.B,plugins[0].properties.acme\\.#=any,plugins[0].properties.acme\\.orders=one");
-        var xml =
-                (String) object(objects, "Secret", "quorummq-files").map("data").get("broker.xml");
 
-        assertThat(new String(Base64.getDecoder().decode(xml), UTF_8))
-                .containsSubsequence("\"acme.orders\"", "\"acme.#\"");
+        assertThat(brokerXml(objects)).containsSubsequence("\"acme.orders\"", "\"acme.#\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<!-- <broker-plugin class-name=\"PLUGIN\"></broker-plugin> -->",
+                "<broker-plugin class-name=\"PLUGIN\" />",
+                "<broker-plugin\n class-name = 'PLUGIN'></broker-plugin >",
+                "<broker-plugin class-name=\"PLUGIN\"><property value='>' key='keep'></property></broker-plugin>"
+            })
+    void valuesReachTheirPluginHoweverTheFileSpellsIt(String element) throws Exception {
+        var plugin = "io.quorummq.node.backup.BackupPlugin";
+        var file = Files.writeString(scratch.resolve("broker.xml"), """
+                <core>
+                  <acceptors><acceptor name='core'>tcp://0.0.0.0:61616?useEpoll=true;protocols=CORE</acceptor></acceptors>
+                  <broker-plugins>%s<broker-plugin class-name="a.Next"></broker-plugin></broker-plugins>
+                </core>""".formatted(element.replace("PLUGIN", plugin)));
+
+        var xml = brokerXml(
+                render("backup.enabled=true,backup.keep=3,protocols={CORE,MQTT}", "--set-file=files.broker\\.xml=" + file));
+
+        assertThat(evaluate(xml, "count(//property[@key='keep'])")).isEqualTo("1");
+        assertThat(evaluate(xml, "//*[@class-name='" + plugin + "']/property[@key='keep']/@value")).isEqualTo("3");
+        assertThat(evaluate(xml, "//acceptor")).endsWith(";protocols=CORE,MQTT");
+    }
+
+    private static String evaluate(String xml, String path) throws Exception {
+        return XPathFactory.newDefaultInstance().newXPath().evaluate(path, new InputSource(new StringReader(xml)));
+    }
+
+    @Test
+    void argoCdKeepsWhatHelmKeeps() throws Exception {
+        var kept = render("enabled=true,backup.enabled=true").stream()
+                .filter(object -> object.text("metadata.name").matches("quorummq-(backup|id|admin|node-tls)"));
+
+        assertThat(kept).hasSize(4).allSatisfy(object -> assertThat(object.map("metadata.annotations"))
+                .containsEntry("helm.sh/resource-policy", "keep")
+                .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"));
+    }
+
+    @Test
+    void rolloutJobCanMeetAQuota() throws Exception {
+        var job = render("rollout.resources.limits.cpu=500m,rollout.podAnnotations.mesh=off").stream()
+                .filter(object -> object.text("kind").equals("Job"))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(job.list("spec.template.spec.containers").get(0).text("resources.limits.cpu")).isEqualTo("500m");
+        assertThat(job.text("spec.template.metadata.annotations.mesh")).isEqualTo("off");
     }
 
     @Test
@@ -132,6 +179,7 @@ final class HelmChartIT {
             logins.external.rules.user\\.alice=roles=shop  | logins.external.existingSecret is empty
             backup.restoreFrom=monday                      | backup.existingClaim is empty
             files.broker\\.xml=<configuration/>            | has no </acceptors>
+            protocols={MQTT},files.broker\\.xml=</acceptors></broker-plugins> | has no acceptor 'core'
             fullnameOverride=a-name-of-thirty-characters-xx | allowed: up to 29
             """)
     void invalidValueIsRejectedByName(String value, String error) throws Exception {
@@ -149,8 +197,14 @@ final class HelmChartIT {
                 .orElseThrow();
     }
 
-    private List<YamlValue> render(String values) throws Exception {
-        var result = helm("template", "quorummq", CHART, "--set", values);
+    private static String brokerXml(List<YamlValue> objects) {
+        var encoded = (String) object(objects, "Secret", "quorummq-files").map("data").get("broker.xml");
+        return new String(Base64.getDecoder().decode(encoded), UTF_8);
+    }
+
+    private List<YamlValue> render(String values, String... options) throws Exception {
+        var result = helm(Stream.concat(Stream.of("template", "quorummq", CHART, "--set", values), Stream.of(options))
+                .toArray(String[]::new));
         assertThat(result.exitCode()).as(result.err()).isZero();
         return YamlValue.documents(result.out());
     }

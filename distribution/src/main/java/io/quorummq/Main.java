@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq;
 
+import io.quorummq.cli.cluster.StatusCommand;
+import io.quorummq.cli.VersionCommand;
 import io.quorummq.bench.BenchCommand;
 import io.quorummq.cli.CompletionCommand;
 import io.quorummq.cli.DemoCommand;
@@ -83,6 +85,7 @@ public final class Main {
         all.put("run", () -> new RunCommand(CLOCK, RANDOM));
         all.put("create", () -> new CreateCommand(CLOCK, RANDOM));
         all.put("check", CheckCommand::new);
+        all.put("status", () -> new StatusCommand(new PeerConnector()));
         all.put("demo", () -> new DemoCommand(CLOCK, RANDOM));
         all.put("queue", () -> new QueueCommand(cmq()));
         all.put("send", () -> new SendCommand(cmq(), System.in));
@@ -114,6 +117,7 @@ public final class Main {
         all.put("import", () -> new ImportCommand(CLOCK));
         all.put("class-archive", ClassArchiveCommand::new);
         all.put("completion", CompletionCommand::new);
+        all.put("version", VersionCommand::new);
         all.put("help", HelpCommand::new);
         return all;
     }

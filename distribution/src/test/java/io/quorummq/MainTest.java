@@ -67,6 +67,8 @@ final class MainTest {
                         "check",
                         "class-archive",
                         "completion",
+                        "status",
+                        "version",
                         "help");
         assertThat(line.getCommandSpec().subcommands())
                 .hasEntrySatisfying(
@@ -87,6 +89,10 @@ final class MainTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         qeue list             | 'quorummq' has no command qeue (did you mean queue?); allowed: run, create
+        start                 | 'quorummq' has no command start (did you mean run?)
+        send q x --delay 5y   | Invalid value for option '--delay': '5y'; allowed: seconds, or a duration
+        receive q --wait 1m   | --wait=60, allowed: 0 to 30
+        receive q --follow --output f | --follow cannot be combined with --output
         queue lst             | 'quorummq queue' has no command lst (did you mean list?); allowed:
         queue list --jsn      | 'quorummq queue list' has no option --jsn (did you mean --json?)
         send q hello world    | 'quorummq send' got the unexpected argument 'world'; a value that contains spaces must be quoted
@@ -96,6 +102,24 @@ final class MainTest {
     void reportsUnknownArgumentWithSuggestion(String words, String told) {
         assertThat(line.execute(words.split(" "))).isEqualTo(2);
         assertThat(err.toString()).startsWith("quorummq: " + told);
+    }
+
+    @Test
+    void helpListsEveryCommandOnceUnderItsTask() {
+        assertThat(line.execute("--help")).isZero();
+        assertThat(out.toString()).containsSubsequence("Run a node:", "  run ", "Queues and topics:", "  send ", "Examples:");
+        assertThat(line.getSubcommands().keySet())
+                .allSatisfy(name -> assertThat(out.toString()).containsOnlyOnce("\n  " + name + " "));
+    }
+
+    @Test
+    void versionCommandPrintsWhatTheOptionPrints() {
+        assertThat(line.execute("version")).isZero();
+        var ofCommand = out.toString();
+        line.execute("--version");
+
+        assertThat(ofCommand).startsWith("quorummq ");
+        assertThat(out).hasToString(ofCommand + ofCommand);
     }
 
     @Test

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
+import picocli.CommandLine.Model.UsageMessageSpec;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.CliErrorHandler;
 import java.util.List;
@@ -15,11 +16,18 @@ import picocli.CommandLine.Spec;
 /** The top-level command. {@code Main} registers its subcommands. */
 @Command(
         name = "quorummq",
-        description = "A message broker for JMS, AMQP 1.0 and the CMQ HTTP API.",
+        description = "A replicated message broker for JMS, AMQP 1.0, REST and the CMQ API.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
+        commandListHeading = "",
         footerHeading = "%n",
         footer = {
+            "Examples:",
+            "  quorummq run",
+            "  quorummq queue create orders retentionSeconds=7d",
+            "  quorummq send orders hello",
+            "  quorummq receive orders --delete --follow",
+            "",
             "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
             "Environment: QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY (credential), QUORUMMQ_HOME,",
             "QUORUMMQ_JAVA_OPTS, and variables such as QUORUMMQ_CORE_PORT for the properties of" + " broker.xml."
@@ -76,6 +84,7 @@ public final class RootCommand implements Runnable {
     private static CommandLine configured(CommandLine line) {
         // Disable argument files, because a message body may begin with @.
         line.setExpandAtFiles(false);
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         return line.setParameterExceptionHandler(CliErrorHandler::handleUsageError)
                 .setExecutionExceptionHandler(CliErrorHandler::handleExecutionError);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
+import io.quorummq.cli.option.Units;
+import java.util.Set;
 import io.quorummq.rest.api.AttributeSchemas;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +21,9 @@ import picocli.CommandLine.ParameterException;
  * @param lists the attributes that may be repeated, which the HTTP API numbers
  */
 public record AttributeParser(String of, List<String> names, List<String> lists) {
+    private static final Set<String> OTHER_DURATIONS = Set.of("visibilityTimeout", "maxTimeToLive", "firstQueryInterval");
+    private static final Set<String> SIZES = Set.of("maxMsgSize", "maxBps");
+
     /**
      * Returns the values keyed by their canonical CMQ names. The names of the REST API are accepted too. Names are matched case-insensitively; unknown and
      * duplicate names are rejected.
@@ -33,11 +38,19 @@ public record AttributeParser(String of, List<String> names, List<String> lists)
                 throw new ParameterException(command, known + " has no value; expected: " + known + "=VALUE");
             }
             var key = lists.contains(known) ? known + "." + (count(values, known) + 1) : known;
-            if (values.put(key, AttributeSchemas.cmqValue(known, word.substring(equals + 1))) != null) {
+            if (values.put(key, cmqValue(known, word.substring(equals + 1))) != null) {
                 throw new ParameterException(command, known + " is given twice");
             }
         }
         return values;
+    }
+
+    /** The server rejects a value that is still no number, so that the exit code does not depend on the mistake. */
+    private static String cmqValue(String name, String value) {
+        if (name.endsWith("Seconds") || OTHER_DURATIONS.contains(name)) {
+            return Units.SECONDS.expand(value);
+        }
+        return SIZES.contains(name) ? Units.BYTES.expand(value) : AttributeSchemas.cmqValue(name, value);
     }
 
     private String canonicalName(CommandLine command, String name) {

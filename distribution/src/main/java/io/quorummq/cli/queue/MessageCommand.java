@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.cli.option.Units;
 import io.quorummq.cli.client.CmqCommandSupport;
 import java.time.Instant;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ public final class MessageCommand implements Runnable {
             @Option(
                             names = "--visibility-timeout",
                             required = true,
-                            paramLabel = "SECONDS",
+                            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
                             description = "Seconds from now until the lease ends")
                     long seconds) {
         return commands.run(spec, (client, out) -> {
@@ -65,7 +66,7 @@ public final class MessageCommand implements Runnable {
             @Mixin LeasedMessage message,
             @Option(
                             names = "--delay",
-                            paramLabel = "SECONDS",
+                            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
                             description = "Seconds until the message can be received again (default: 0)")
                     @Nullable
                     Long seconds) {

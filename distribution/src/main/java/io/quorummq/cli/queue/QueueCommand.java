@@ -35,7 +35,7 @@ public final class QueueCommand implements Runnable {
     private static final String ATTRIBUTES =
             "Attributes by their CMQ names, case-insensitive: maxMsgHeapNum, pollingWaitSeconds,"
                     + " visibilityTimeout, maxMsgSize, msgRetentionSeconds, rewindSeconds, trace,"
-                    + " orderedGroups, ackTimeoutSeconds, deadLetterPolicy; the value none removes an attribute";
+                    + " orderedGroups, ackTimeoutSeconds, deadLetterPolicy; values may have units, as in 7d or 1MB, and the value none removes an attribute";
 
     @Mixin
     private CmqCommandSupport commands;

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.cli.output.Terminal;
+import java.time.Duration;
+import io.quorummq.cli.option.Units;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.NodeVersionCheck;
 import io.quorummq.cmqclient.CmqClient;
@@ -38,6 +42,8 @@ import picocli.CommandLine.Spec;
 public final class ReceiveCommand implements Callable<Integer> {
     private static final int BATCH = 16;
     private static final int WAIT_SECONDS_MAX = 30;
+    private static final int FOLLOW_WAIT_SECONDS = 20;
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final int MESSAGES_MAX = 1_000_000;
 
     @Mixin
@@ -59,17 +65,22 @@ public final class ReceiveCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
+            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
             defaultValue = "0",
             description = "Seconds to wait for the first message, 0 to 30 (default: 0)")
-    private int waitSeconds;
+    private long waitSeconds;
+
+    @Option(
+            names = "--follow",
+            description = "Keep receiving, also through a failover, until interrupted or until --max is given and reached")
+    private boolean follows;
 
     @Option(names = "--delete", description = "Delete each message after printing it")
     private boolean delete;
 
     @Option(
             names = "--visibility-timeout",
-            paramLabel = "SECONDS",
+            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
             description = "Seconds for which the messages stay leased (default: the queue's visibilityTimeout)")
     private @Nullable Long visibilitySeconds;
 
@@ -86,6 +97,9 @@ public final class ReceiveCommand implements Callable<Integer> {
     public Integer call() {
         requireInRange("--max", max, 1, MESSAGES_MAX);
         requireInRange("--wait", waitSeconds, 0, WAIT_SECONDS_MAX);
+        if (follows && output.writesOneMessage()) {
+            throw new ParameterException(spec.commandLine(), "--follow cannot be combined with --output");
+        }
         output.validate(spec.commandLine(), max, commands.terminal());
         return commands.run(spec, this::receive);
     }
@@ -97,31 +111,62 @@ public final class ReceiveCommand implements Callable<Integer> {
         }
         new NodeVersionCheck(client).requireSupportFor(parameters.keySet());
         parameters.put("queueName", queue);
-        int left = max;
-        while (left > 0) {
-            parameters.put("numOfMsg", Integer.toString(Math.min(left, BATCH)));
-            parameters.put("pollingWaitSeconds", Integer.toString(left == max ? waitSeconds : 0));
-            var messages = nextBatch(client, parameters);
+        if (follows) {
+            follow(client, parameters, out);
+            return;
+        }
+        for (long left = max; left > 0; ) {
+            var messages = nextBatch(client, parameters, left, left == max ? waitSeconds : 0);
             if (messages.isEmpty()) {
                 output.noMessage();
                 return;
             }
-            for (var message : messages) {
-                output.write(message, spec.commandLine(), commands.terminal());
-            }
-            // Messages that were not printed must not be deleted.
-            if (out.checkError()) {
-                throw new IOException(
-                        "failed to write to standard output; the last messages received were not deleted");
-            }
-            if (delete) {
-                deleteMessages(client, messages);
-            }
+            process(client, messages, out);
             left -= messages.size();
         }
     }
 
-    private static List<ResponseRow> nextBatch(CmqClient client, Map<String, String> parameters) {
+    /** The first request does not wait and is not repeated, so that a wrong endpoint fails at once. */
+    private void follow(CmqClient client, Map<String, String> parameters, PrintWriter out) throws IOException {
+        var left = spec.commandLine().getParseResult().hasMatchedOption("--max") ? max : Long.MAX_VALUE;
+        var hasResponded = false;
+        var isFailing = false;
+        while (left > 0) {
+            try {
+                var messages = nextBatch(client, parameters, left, hasResponded ? FOLLOW_WAIT_SECONDS : 0);
+                hasResponded = true;
+                isFailing = false;
+                left -= messages.size();
+                process(client, messages, out);
+            } catch (CompletionException e) {
+                if (!hasResponded || !CmqErrorResponseException.isTransient(e)) {
+                    throw e;
+                }
+                if (!isFailing) {
+                    spec.commandLine().getErr().println(Terminal.printable("will retry: " + FutureFailure.text(e)));
+                }
+                isFailing = true;
+                commands.terminal().await(RETRY_PAUSE);
+            }
+        }
+    }
+
+    private void process(CmqClient client, List<ResponseRow> messages, PrintWriter out) throws IOException {
+        for (var message : messages) {
+            output.write(message, spec.commandLine(), commands.terminal());
+        }
+        // Messages that were not printed must not be deleted.
+        if (out.checkError()) {
+            throw new IOException("failed to write to standard output; the last messages received were not deleted");
+        }
+        if (delete && !messages.isEmpty()) {
+            deleteMessages(client, messages);
+        }
+    }
+
+    private static List<ResponseRow> nextBatch(CmqClient client, Map<String, String> parameters, long left, long waitSeconds) {
+        parameters.put("numOfMsg", Long.toString(Math.min(left, BATCH)));
+        parameters.put("pollingWaitSeconds", Long.toString(waitSeconds));
         try {
             return client.callAndWait("BatchReceiveMessage", parameters).rows("msgInfoList");
         } catch (CompletionException e) {
@@ -142,7 +187,7 @@ public final class ReceiveCommand implements Callable<Integer> {
         }
     }
 
-    private void requireInRange(String option, int value, int least, int most) {
+    private void requireInRange(String option, long value, int least, int most) {
         if (value < least || value > most) {
             throw new ParameterException(
                     spec.commandLine(), option + "=" + value + ", allowed: " + least + " to " + most);

@@ -48,6 +48,10 @@ final class ReceiveOutput {
         this.rawOutput = rawOutput;
     }
 
+    boolean writesOneMessage() {
+        return file != null;
+    }
+
     /** Rejects options that contradict each other, before any message is leased. */
     void validate(CommandLine command, int messagesMax, Terminal terminal) {
         if (isJson && isDetailed) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.cli.option.Units;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
 import io.quorummq.cli.client.NodeVersionCheck;
@@ -45,7 +46,7 @@ public final class SendCommand implements Callable<Integer> {
 
     @Option(
             names = "--delay",
-            paramLabel = "SECONDS",
+            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
             defaultValue = "0",
             description = "Seconds until the message can be received")
     private long delaySeconds;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
+import java.util.ArrayDeque;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,6 +85,52 @@ class CmqCommandSupportTest {
                     .contains("\"queueName\":\"a\"")
                     .startsWith("[{")
                     .endsWith("}]\n");
+        }
+    }
+
+    @Test
+    void durationsAndSizesMayHaveUnits() {
+        try (var server = FakeCmqServer.answering(OK + ",\"queueId\":\"queue-1\"}")) {
+            run(server, ENVIRONMENT, "", "queue", "create", "q", "retentionSeconds=7d", "visibilityTimeout=2m", "maxMsgSize=1MB", "maxMessages=5m");
+
+            assertThat(server.calls().get(0))
+                    .containsEntry("msgRetentionSeconds", "604800")
+                    .containsEntry("visibilityTimeout", "120")
+                    .containsEntry("maxMsgSize", "1048576")
+                    .containsEntry("maxMsgHeapNum", "5m");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        4440 | (10100)queue is not existed, or deleted (queueName=q) | the queue does not exist (queueName=q)
+        4000 | (10360)parameter msgRetentionSeconds error type (msgRetentionSeconds=x) | retentionSeconds has an invalid value (retentionSeconds=x)
+        6000 | (10050)server internal error | server internal error; request ID 7
+        """)
+    void onlyATerminalGetsErrorsInPlainEnglish(int code, String message, String plain) {
+        try (var server = FakeCmqServer.answering("{\"code\":%d,\"message\":\"%s\",\"requestId\":\"7\"}".formatted(code, message))) {
+            assertThat(run(server, ENVIRONMENT, "", "queue", "create", "q", "retentionSeconds=x")).isOne();
+            isTerminal = true;
+            assertThat(run(server, ENVIRONMENT, "", "queue", "create", "q", "retentionSeconds=x")).isOne();
+
+            var lines = err.toString().lines().toList();
+            assertThat(lines.get(0)).startsWith("CreateQueue rejected: code " + code + ", " + message);
+            assertThat(lines.get(1)).isEqualTo("quorummq: " + plain);
+        }
+    }
+
+    @Test
+    void followOutlastsAnEmptyQueueAndAFailover() {
+        var responses = new ArrayDeque<>(List.of(
+                "{\"code\":7000,\"message\":\"(10200)no message\",\"requestId\":\"1\"}",
+                OK + ",\"msgInfoList\":[" + message("one", "h1") + "]}",
+                "{\"code\":6000,\"message\":\"(10050)server internal error\",\"requestId\":\"1\"}",
+                OK + ",\"msgInfoList\":[" + message("two", "h2") + "]}"));
+        try (var server = new FakeCmqServer(call -> responses.remove())) {
+            assertThat(run(server, ENVIRONMENT, "", "receive", "q", "--follow", "--max", "2")).isZero();
+
+            assertThat(out.toString().lines()).containsExactly("one", "two");
+            assertThat(err.toString()).startsWith("will retry: ");
         }
     }
 

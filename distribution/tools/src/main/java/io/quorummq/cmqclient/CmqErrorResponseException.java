@@ -16,6 +16,7 @@ public abstract sealed class CmqErrorResponseException extends RuntimeException 
     private final String action;
     private final int code;
     private final int moduleCode;
+    private final String text;
     private final String requestId;
 
     CmqErrorResponseException(String action, CmqReply reply) {
@@ -24,7 +25,9 @@ public abstract sealed class CmqErrorResponseException extends RuntimeException 
         this.code = reply.code();
         this.requestId = reply.requestId();
         Matcher module = MODULE_CODE.matcher(reply.message());
-        this.moduleCode = module.lookingAt() ? Integer.parseInt(module.group(1)) : 0;
+        var hasModule = module.lookingAt();
+        this.moduleCode = hasModule ? Integer.parseInt(module.group(1)) : 0;
+        this.text = reply.message().substring(hasModule ? module.end() : 0);
     }
 
     /** Returns whether a joined call failed with the given CMQ error. */
@@ -54,6 +57,11 @@ public abstract sealed class CmqErrorResponseException extends RuntimeException 
     /** Returns the number in parentheses at the start of the response's message, or 0 if there is none. */
     public int moduleCode() {
         return moduleCode;
+    }
+
+    /** Returns the response's message without the module code. */
+    public String text() {
+        return text;
     }
 
     /** Returns the request ID, as it appears in the server's log. */

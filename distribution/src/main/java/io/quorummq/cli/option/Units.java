@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.option;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** The units that may follow a number on the command line. */
+public enum Units {
+    SECONDS(Map.of("s", 1L, "m", 60L, "h", 3_600L, "d", 86_400L)),
+    BYTES(Map.of("b", 1L, "kb", 1L << 10, "mb", 1L << 20, "gb", 1L << 30));
+
+    private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,9})([a-z]+)");
+
+    private final Map<String, Long> factors;
+
+    Units(Map<String, Long> factors) {
+        this.factors = factors;
+    }
+
+    /** Converts a number with a unit to a plain number, and returns any other text unchanged. */
+    public String expand(String text) {
+        var amount = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
+        var factor = amount.matches() ? factors.get(amount.group(2)) : null;
+        return factor == null ? text : Long.toString(Long.parseLong(amount.group(1)) * factor);
+    }
+
+    /** Parses the value of an option whose plain numbers are seconds. */
+    public static final class SecondsConverter implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            try {
+                return Long.valueOf(SECONDS.expand(text));
+            } catch (NumberFormatException e) {
+                throw new TypeConversionException("'" + text + "'; allowed: seconds, or a duration such as 90s, 30m, 2h or 7d");
+            }
+        }
+    }
+}

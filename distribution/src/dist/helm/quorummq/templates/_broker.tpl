@@ -40,6 +40,10 @@ added if it is missing, and stores the result in xml.
 {{- if not (or (regexMatch $list $xml) (contains "?protocols=CORE,AMQP;" $xml)) -}}
 {{- fail (printf "protocols is %s, but files.\"broker.xml\" has no acceptor 'core' with the option protocols; add it, or remove the value" $protocols) -}}
 {{- end -}}
+{{- $own := regexFind $list $xml | splitList "protocols=" | last -}}
+{{- if and $own (ne $own "CORE,AMQP") (ne (concat .Values.protocols (splitList "," $own) | uniq | len) (.Values.protocols | uniq | len)) -}}
+{{- fail (printf "protocols is %s, but the acceptor 'core' of files.\"broker.xml\" has %s; list those too, or remove them from the file" $protocols $own) -}}
+{{- end -}}
 {{- $xml = regexReplaceAll $list $xml (print "${1}" $protocols) | replace "?protocols=CORE,AMQP;" (printf "?protocols=%s;" $protocols) -}}
 {{- end -}}
 {{- $settings := dict -}}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { bytes, count, number, time } from "../format.js";
+import { backlog, bytes, count, time } from "../format.js";
 import { html, useState } from "../lib/preact.js";
 import { Answered, badge, Card } from "../parts/blocks.js";
 import { Field, Form } from "../parts/form.js";
@@ -44,7 +44,7 @@ function tickColumn(ids, ticked, setTicked) {
   return { head: box("Select this page", ids), cell: (row) => box(`Select ${row.msgId}`, [row.msgId]) };
 }
 
-function Rows({ messages, selection, state, visible }) {
+function Rows({ messages, selection, state, total }) {
   const [ticked, setTicked] = useState([]);
   const ids = messages.map((message) => message.msgId);
   const msgId = ticked.filter((id) => ids.includes(id));
@@ -56,7 +56,7 @@ function Rows({ messages, selection, state, visible }) {
   const all =
     selection.selector || selection.sourceQueue || selection.reason
       ? "every matching message in the queue"
-      : `every waiting message in the queue (${number(visible)})`;
+      : `every waiting message in the queue (${total})`;
   const what = msgId.length > 0 ? count(msgId.length, "selected message") : all;
   return html`
     <div class="row end">
@@ -67,7 +67,7 @@ function Rows({ messages, selection, state, visible }) {
 }
 
 /** Does not poll, so that rows do not move while the user reads and selects them. */
-function Page({ selection, state, visible }) {
+function Page({ selection, state, total }) {
   const { offset } = page();
   const query = useQuery(
     "BrowseMessages",
@@ -77,15 +77,16 @@ function Page({ selection, state, visible }) {
   const unfinished = html`<p class="notice">Only the head of the queue was searched. Later messages may also match.</p>`;
   const rows = ({ msgList, more }) => html`
     ${more === 1 && msgList.length < PAGE_ROWS && unfinished}
-    <${Rows} messages=${msgList} selection=${selection} state=${state} visible=${visible} />
+    <${Rows} messages=${msgList} selection=${selection} state=${state} total=${total} />
     <${Pager} offset=${offset} limit=${PAGE_ROWS} shown=${msgList.length}
       more=${more === 1 && msgList.length === PAGE_ROWS} />`;
   return html`<${Answered} query=${query}>${rows}<//>`;
 }
 
-export function Messages({ queue: { queueName, visible }, parameters }) {
+export function Messages({ queue: { queueName, visible, counting }, parameters }) {
   const { selector = "", sourceQueue = "", reason = "", state = "visible" } = parameters;
   const selection = { queueName, selector, sourceQueue, reason };
+  const total = backlog({ messages: visible, counting });
   const browse = (values) => {
     refine({ ...values, offset: 0 });
     refresh();
@@ -102,6 +103,6 @@ export function Messages({ queue: { queueName, visible }, parameters }) {
           <option value="delayed">delayed</option>
         <//>
       <//>
-      <${Page} key=${JSON.stringify([selection, state])} selection=${selection} state=${state} visible=${visible} />
+      <${Page} key=${JSON.stringify([selection, state])} selection=${selection} state=${state} total=${total} />
     <//>`;
 }

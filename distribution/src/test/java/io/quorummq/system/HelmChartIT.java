@@ -180,6 +180,7 @@ final class HelmChartIT {
             backup.restoreFrom=monday                      | backup.existingClaim is empty
             files.broker\\.xml=<configuration/>            | has no </acceptors>
             protocols={MQTT},files.broker\\.xml=</acceptors></broker-plugins> | has no acceptor 'core'
+            protocols={MQTT},files.broker\\.xml=<acceptor name="core">?protocols=STOMP</acceptors></broker-plugins> | list those too
             fullnameOverride=a-name-of-thirty-characters-xx | allowed: up to 29
             """)
     void invalidValueIsRejectedByName(String value, String error) throws Exception {

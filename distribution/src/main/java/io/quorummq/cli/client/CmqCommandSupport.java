@@ -115,9 +115,9 @@ public final class CmqCommandSupport {
             out.flush();
             return 0;
         } catch (CompletionException e) {
-            if (terminal.isPresent() && e.getCause() instanceof CmqErrorResponseException rejection) {
+            if (terminal.showsErrors() && e.getCause() instanceof CmqErrorResponseException rejection) {
                 var words = command.root().commandLine().getParseResult().originalArgs();
-                return failed(command, RejectionText.of(rejection, words));
+                return failed(command, RejectionText.of(rejection, words, advice(e)));
             }
             if (e.getCause() instanceof CmqErrorResponseException || e.getCause() instanceof CmqTransportException) {
                 return failed(command, e.getCause().getMessage() + advice(e));

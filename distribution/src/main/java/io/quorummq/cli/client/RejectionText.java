@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import static java.util.Map.entry;
 
 import io.quorummq.cmqclient.CmqErrorResponseException;
@@ -58,12 +60,14 @@ final class RejectionText {
     private RejectionText() {}
 
     /**
-     * Returns the error without CMQ's codes.
+     * Returns the error in plain English, followed by CMQ's code.
      *
      * @param words the command line, whose attribute names replace those of CMQ
+     * @param advice an explanation to append, without the part that repeats the error
      */
-    static String of(CmqErrorResponseException rejection, List<String> words) {
-        var text = inPlainEnglish(rejection);
+    static String of(CmqErrorResponseException rejection, List<String> words, String advice) {
+        var plain = inPlainEnglish(rejection);
+        var text = plain;
         for (var word : words) {
             var typed = word.substring(0, Math.max(0, word.indexOf('=')));
             var ofCmq = AttributeSchemas.cmqName(typed);
@@ -71,7 +75,12 @@ final class RejectionText {
                 text = text.replaceAll("\\b" + Pattern.quote(ofCmq) + "\\b", Matcher.quoteReplacement(typed));
             }
         }
-        return "quorummq: " + text + (rejection.code() < FAILURES ? "" : "; request ID " + rejection.requestId());
+        var more = Stream.of(advice.split("[;:] ", 0))
+                .filter(part -> !part.isEmpty() && !plain.startsWith(part))
+                .map(part -> "; " + part)
+                .collect(Collectors.joining());
+        return "quorummq: " + text + more + "; code " + rejection.code()
+                + (rejection.code() < FAILURES ? "" : ", request ID " + rejection.requestId());
     }
 
     private static String inPlainEnglish(CmqErrorResponseException rejection) {

@@ -14,6 +14,7 @@ public enum Units {
 
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,9})([a-z]+)");
 
+    @SuppressWarnings("ImmutableEnumChecker") // Map.of is immutable.
     private final Map<String, Long> factors;
 
     Units(Map<String, Long> factors) {

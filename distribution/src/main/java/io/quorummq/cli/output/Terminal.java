@@ -25,6 +25,11 @@ public record Terminal(boolean isPresent, Poller poller) {
         return new Terminal(System.console() != null, Poller.SYSTEM);
     }
 
+    /** Returns whether a person reads the errors. Java cannot see that only they are redirected, so the launcher tells it. */
+    public boolean showsErrors() {
+        return isPresent && !Boolean.getBoolean("stderr.redirected");
+    }
+
     /**
      * Escapes newlines and control characters. Names and bodies come from clients, so they must not be able to send
      * commands to the terminal.

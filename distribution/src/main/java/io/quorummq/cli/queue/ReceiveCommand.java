@@ -72,7 +72,7 @@ public final class ReceiveCommand implements Callable<Integer> {
 
     @Option(
             names = "--follow",
-            description = "Keep receiving, also through a failover, until interrupted or until --max is given and reached")
+            description = "Keep waiting and receiving, also through a failover, until interrupted or until a given --max is reached")
     private boolean follows;
 
     @Option(names = "--delete", description = "Delete each message after printing it")
@@ -136,10 +136,10 @@ public final class ReceiveCommand implements Callable<Integer> {
                 var messages = nextBatch(client, parameters, left, hasResponded ? FOLLOW_WAIT_SECONDS : 0);
                 hasResponded = true;
                 isFailing = false;
-                left -= messages.size();
                 process(client, messages, out);
+                left -= messages.size(); // Messages that could not be deleted come again, and count then.
             } catch (CompletionException e) {
-                if (!hasResponded || !CmqErrorResponseException.isTransient(e)) {
+                if (!hasResponded || !(CmqErrorResponseException.isTransient(e) || CmqErrorResponseException.is(e, CmqError.THROTTLED))) {
                     throw e;
                 }
                 if (!isFailing) {

@@ -103,9 +103,9 @@ class CmqCommandSupportTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        4440 | (10100)queue is not existed, or deleted (queueName=q) | the queue does not exist (queueName=q)
-        4000 | (10360)parameter msgRetentionSeconds error type (msgRetentionSeconds=x) | retentionSeconds has an invalid value (retentionSeconds=x)
-        6000 | (10050)server internal error | server internal error; request ID 7
+        4440 | (10100)queue is not existed, or deleted (queueName=q) | the queue does not exist (queueName=q); see 'quorummq queue list'; code 4440
+        4000 | (10360)parameter msgRetentionSeconds error type (msgRetentionSeconds=x) | retentionSeconds has an invalid value (retentionSeconds=x); code 4000
+        6000 | (10050)server internal error | server internal error; code 6000, request ID 7
         """)
     void onlyATerminalGetsErrorsInPlainEnglish(int code, String message, String plain) {
         try (var server = FakeCmqServer.answering("{\"code\":%d,\"message\":\"%s\",\"requestId\":\"7\"}".formatted(code, message))) {

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq;
 
-import io.quorummq.cli.cluster.StatusCommand;
-import io.quorummq.cli.VersionCommand;
 import io.quorummq.bench.BenchCommand;
 import io.quorummq.cli.CompletionCommand;
 import io.quorummq.cli.DemoCommand;
 import io.quorummq.cli.HelpCommand;
 import io.quorummq.cli.RootCommand;
+import io.quorummq.cli.VersionCommand;
 import io.quorummq.cli.admin.ConnectionsCommand;
 import io.quorummq.cli.admin.CredentialCommand;
 import io.quorummq.cli.admin.DefinitionsCommand;
@@ -17,6 +16,7 @@ import io.quorummq.cli.cluster.ClusterCommand;
 import io.quorummq.cli.cluster.ConfigCommand;
 import io.quorummq.cli.cluster.PluginsCommand;
 import io.quorummq.cli.cluster.ShardCommand;
+import io.quorummq.cli.cluster.StatusCommand;
 import io.quorummq.cli.instance.BackupCommand;
 import io.quorummq.cli.instance.CheckCommand;
 import io.quorummq.cli.instance.ClassArchiveCommand;

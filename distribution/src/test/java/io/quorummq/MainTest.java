@@ -107,7 +107,8 @@ final class MainTest {
     @Test
     void helpListsEveryCommandOnceUnderItsTask() {
         assertThat(line.execute("--help")).isZero();
-        assertThat(out.toString()).containsSubsequence("Run a node:", "  run ", "Queues and topics:", "  send ", "Examples:");
+        assertThat(out.toString())
+                .containsSubsequence("Run a node:", "  run ", "Queues and topics:", "  send ", "Examples:");
         assertThat(line.getSubcommands().keySet())
                 .allSatisfy(name -> assertThat(out.toString()).containsOnlyOnce("\n  " + name + " "));
     }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
-import picocli.CommandLine.Model.UsageMessageSpec;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.CliErrorHandler;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 

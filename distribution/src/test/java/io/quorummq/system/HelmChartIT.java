@@ -1,26 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.xml.sax.InputSource;
-import javax.xml.xpath.XPathFactory;
-import java.io.StringReader;
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.testing.LongGroup;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xml.sax.InputSource;
 
 /** Tests what the Helm chart renders, and how a release behaves on a real control plane. */
 final class HelmChartIT {
@@ -77,11 +78,10 @@ final class HelmChartIT {
 
     @Test
     void nodeAcceptsTheRenderedConfiguration() throws Exception {
-        var xml = brokerXml(
-                render("backup.enabled=true,backup.intervalSeconds=2678400,protocols={CORE,MQTT},"
-                        + "settings.QueuePlugin.queues-max=5000,settings.QueuePlugin.as-sent-addresses=a&b,"
-                        + "settings.ReplicationPlugin.election-timeout-millis=900,"
-                        + "plugins[0].className=io.quorummq.plugins.EventLogWriter"));
+        var xml = brokerXml(render("backup.enabled=true,backup.intervalSeconds=2678400,protocols={CORE,MQTT},"
+                + "settings.QueuePlugin.queues-max=5000,settings.QueuePlugin.as-sent-addresses=a&b,"
+                + "settings.ReplicationPlugin.election-timeout-millis=900,"
+                + "plugins[0].className=io.quorummq.plugins.EventLogWriter"));
         var launcher = DistributionLauncher.assembled(scratch);
         launcher.run("create", "node");
         Files.writeString(scratch.resolve("node/etc/broker.xml"), xml);
@@ -118,11 +118,12 @@ final class HelmChartIT {
                   <broker-plugins>%s<broker-plugin class-name="a.Next"></broker-plugin></broker-plugins>
                 </core>""".formatted(element.replace("PLUGIN", plugin)));
 
-        var xml = brokerXml(
-                render("backup.enabled=true,backup.keep=3,protocols={CORE,MQTT}", "--set-file=files.broker\\.xml=" + file));
+        var xml = brokerXml(render(
+                "backup.enabled=true,backup.keep=3,protocols={CORE,MQTT}", "--set-file=files.broker\\.xml=" + file));
 
         assertThat(evaluate(xml, "count(//property[@key='keep'])")).isEqualTo("1");
-        assertThat(evaluate(xml, "//*[@class-name='" + plugin + "']/property[@key='keep']/@value")).isEqualTo("3");
+        assertThat(evaluate(xml, "//*[@class-name='" + plugin + "']/property[@key='keep']/@value"))
+                .isEqualTo("3");
         assertThat(evaluate(xml, "//acceptor")).endsWith(";protocols=CORE,MQTT");
     }
 
@@ -135,9 +136,11 @@ final class HelmChartIT {
         var kept = render("enabled=true,backup.enabled=true").stream()
                 .filter(object -> object.text("metadata.name").matches("quorummq-(backup|id|admin|node-tls)"));
 
-        assertThat(kept).hasSize(4).allSatisfy(object -> assertThat(object.map("metadata.annotations"))
-                .containsEntry("helm.sh/resource-policy", "keep")
-                .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"));
+        assertThat(kept)
+                .hasSize(4)
+                .allSatisfy(object -> assertThat(Map.<Object, Object>copyOf(object.map("metadata.annotations")))
+                        .containsEntry("helm.sh/resource-policy", "keep")
+                        .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"));
     }
 
     @Test
@@ -147,7 +150,8 @@ final class HelmChartIT {
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(job.list("spec.template.spec.containers").get(0).text("resources.limits.cpu")).isEqualTo("500m");
+        assertThat(job.list("spec.template.spec.containers").get(0).text("resources.limits.cpu"))
+                .isEqualTo("500m");
         assertThat(job.text("spec.template.metadata.annotations.mesh")).isEqualTo("off");
     }
 
@@ -199,7 +203,8 @@ final class HelmChartIT {
     }
 
     private static String brokerXml(List<YamlValue> objects) {
-        var encoded = (String) object(objects, "Secret", "quorummq-files").map("data").get("broker.xml");
+        var encoded =
+                (String) object(objects, "Secret", "quorummq-files").map("data").get("broker.xml");
         return new String(Base64.getDecoder().decode(encoded), UTF_8);
     }
 

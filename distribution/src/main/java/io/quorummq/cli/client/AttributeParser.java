@@ -2,11 +2,11 @@
 package io.quorummq.cli.client;
 
 import io.quorummq.cli.option.Units;
-import java.util.Set;
 import io.quorummq.rest.api.AttributeSchemas;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -21,7 +21,8 @@ import picocli.CommandLine.ParameterException;
  * @param lists the attributes that may be repeated, which the HTTP API numbers
  */
 public record AttributeParser(String of, List<String> names, List<String> lists) {
-    private static final Set<String> OTHER_DURATIONS = Set.of("visibilityTimeout", "maxTimeToLive", "firstQueryInterval");
+    private static final Set<String> OTHER_DURATIONS =
+            Set.of("visibilityTimeout", "maxTimeToLive", "firstQueryInterval");
     private static final Set<String> SIZES = Set.of("maxMsgSize", "maxBps");
 
     /**

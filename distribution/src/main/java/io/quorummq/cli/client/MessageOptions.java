@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
-import io.quorummq.cli.option.Units;
 import io.quorummq.cli.option.StdinBodyReader;
+import io.quorummq.cli.option.Units;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -47,7 +47,11 @@ public final class MessageOptions {
     @Option(names = "--priority", paramLabel = "N", description = "Priority, from 0 (lowest) to 9 (default: 4)")
     private @Nullable Integer priority;
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", converter = Units.SecondsConverter.class, description = "Time to live, after which the message expires")
+    @Option(
+            names = "--ttl",
+            paramLabel = "SECONDS",
+            converter = Units.SecondsConverter.class,
+            description = "Time to live, after which the message expires")
     private @Nullable Long ttlSeconds;
 
     @Option(names = "--group", paramLabel = "ID", description = "Message group (JMSXGroupID)")

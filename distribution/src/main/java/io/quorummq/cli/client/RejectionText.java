@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import static java.util.Map.entry;
 
 import io.quorummq.cmqclient.CmqErrorResponseException;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Words an error response for a person. CMQ's own texts are fixed, because its SDKs and scripts may compare them. */
 final class RejectionText {

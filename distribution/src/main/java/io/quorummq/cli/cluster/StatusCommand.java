@@ -9,7 +9,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** The {@code status} command, a short form of {@code cluster status}. */
-@Command(name = "status", mixinStandardHelpOptions = true, description = "Show the leader and the replicas, as 'cluster status' does.")
+@Command(
+        name = "status",
+        mixinStandardHelpOptions = true,
+        description = "Show the leader and the replicas, as 'cluster status' does.")
 public final class StatusCommand implements Callable<Integer> {
     private final ClusterConnector connector;
 

@@ -35,7 +35,8 @@ public enum Units {
             try {
                 return Long.valueOf(SECONDS.expand(text));
             } catch (NumberFormatException e) {
-                throw new TypeConversionException("'" + text + "'; allowed: seconds, or a duration such as 90s, 30m, 2h or 7d");
+                throw new TypeConversionException(
+                        "'" + text + "'; allowed: seconds, or a duration such as 90s, 30m, 2h or 7d");
             }
         }
     }

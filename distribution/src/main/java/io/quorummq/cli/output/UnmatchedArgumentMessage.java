@@ -23,7 +23,8 @@ final class UnmatchedArgumentMessage {
             return "'" + name + "' has no option " + word + suggestion(wrong);
         }
         if (!command.getSubcommands().isEmpty()) {
-            var advice = command.getParent() == null ? SYNONYMS.getOrDefault(word, suggestion(wrong)) : suggestion(wrong);
+            var advice =
+                    command.getParent() == null ? SYNONYMS.getOrDefault(word, suggestion(wrong)) : suggestion(wrong);
             return "'" + name + "' has no command " + word + advice + "; allowed: "
                     + String.join(", ", command.getSubcommands().keySet());
         }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.option.Units;
 import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.option.Units;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +49,8 @@ public final class MessageCommand implements Runnable {
             @Option(
                             names = "--visibility-timeout",
                             required = true,
-                            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
+                            paramLabel = "SECONDS",
+                            converter = Units.SecondsConverter.class,
                             description = "Seconds from now until the lease ends")
                     long seconds) {
         return commands.run(spec, (client, out) -> {
@@ -66,7 +67,8 @@ public final class MessageCommand implements Runnable {
             @Mixin LeasedMessage message,
             @Option(
                             names = "--delay",
-                            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
+                            paramLabel = "SECONDS",
+                            converter = Units.SecondsConverter.class,
                             description = "Seconds until the message can be received again (default: 0)")
                     @Nullable
                     Long seconds) {

@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.cli.output.Terminal;
-import java.time.Duration;
-import io.quorummq.cli.option.Units;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.NodeVersionCheck;
+import io.quorummq.cli.option.Units;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.thread.FutureFailure;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,14 +65,16 @@ public final class ReceiveCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
+            paramLabel = "SECONDS",
+            converter = Units.SecondsConverter.class,
             defaultValue = "0",
             description = "Seconds to wait for the first message, 0 to 30 (default: 0)")
     private long waitSeconds;
 
     @Option(
             names = "--follow",
-            description = "Keep waiting and receiving, also through a failover, until interrupted or until a given --max is reached")
+            description =
+                    "Keep waiting and receiving, also through a failover, until interrupted or until a given --max is reached")
     private boolean follows;
 
     @Option(names = "--delete", description = "Delete each message after printing it")
@@ -80,7 +82,8 @@ public final class ReceiveCommand implements Callable<Integer> {
 
     @Option(
             names = "--visibility-timeout",
-            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
+            paramLabel = "SECONDS",
+            converter = Units.SecondsConverter.class,
             description = "Seconds for which the messages stay leased (default: the queue's visibilityTimeout)")
     private @Nullable Long visibilitySeconds;
 
@@ -139,7 +142,9 @@ public final class ReceiveCommand implements Callable<Integer> {
                 process(client, messages, out);
                 left -= messages.size(); // Messages that could not be deleted come again, and count then.
             } catch (CompletionException e) {
-                if (!hasResponded || !(CmqErrorResponseException.isTransient(e) || CmqErrorResponseException.is(e, CmqError.THROTTLED))) {
+                if (!hasResponded
+                        || !(CmqErrorResponseException.isTransient(e)
+                                || CmqErrorResponseException.is(e, CmqError.THROTTLED))) {
                     throw e;
                 }
                 if (!isFailing) {
@@ -164,7 +169,8 @@ public final class ReceiveCommand implements Callable<Integer> {
         }
     }
 
-    private static List<ResponseRow> nextBatch(CmqClient client, Map<String, String> parameters, long left, long waitSeconds) {
+    private static List<ResponseRow> nextBatch(
+            CmqClient client, Map<String, String> parameters, long left, long waitSeconds) {
         parameters.put("numOfMsg", Long.toString(Math.min(left, BATCH)));
         parameters.put("pollingWaitSeconds", Long.toString(waitSeconds));
         try {

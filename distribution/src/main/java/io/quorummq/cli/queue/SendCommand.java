@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.cli.option.Units;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
 import io.quorummq.cli.client.NodeVersionCheck;
 import io.quorummq.cli.option.StdinBodyReader;
+import io.quorummq.cli.option.Units;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -46,7 +46,8 @@ public final class SendCommand implements Callable<Integer> {
 
     @Option(
             names = "--delay",
-            paramLabel = "SECONDS", converter = Units.SecondsConverter.class,
+            paramLabel = "SECONDS",
+            converter = Units.SecondsConverter.class,
             defaultValue = "0",
             description = "Seconds until the message can be received")
     private long delaySeconds;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
-import java.util.ArrayDeque;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,17 @@ class CmqCommandSupportTest {
     @Test
     void durationsAndSizesMayHaveUnits() {
         try (var server = FakeCmqServer.answering(OK + ",\"queueId\":\"queue-1\"}")) {
-            run(server, ENVIRONMENT, "", "queue", "create", "q", "retentionSeconds=7d", "visibilityTimeout=2m", "maxMsgSize=1MB", "maxMessages=5m");
+            run(
+                    server,
+                    ENVIRONMENT,
+                    "",
+                    "queue",
+                    "create",
+                    "q",
+                    "retentionSeconds=7d",
+                    "visibilityTimeout=2m",
+                    "maxMsgSize=1MB",
+                    "maxMessages=5m");
 
             assertThat(server.calls().get(0))
                     .containsEntry("msgRetentionSeconds", "604800")
@@ -108,10 +118,13 @@ class CmqCommandSupportTest {
         6000 | (10050)server internal error | server internal error; code 6000, request ID 7
         """)
     void onlyATerminalGetsErrorsInPlainEnglish(int code, String message, String plain) {
-        try (var server = FakeCmqServer.answering("{\"code\":%d,\"message\":\"%s\",\"requestId\":\"7\"}".formatted(code, message))) {
-            assertThat(run(server, ENVIRONMENT, "", "queue", "create", "q", "retentionSeconds=x")).isOne();
+        try (var server = FakeCmqServer.answering(
+                "{\"code\":%d,\"message\":\"%s\",\"requestId\":\"7\"}".formatted(code, message))) {
+            assertThat(run(server, ENVIRONMENT, "", "queue", "create", "q", "retentionSeconds=x"))
+                    .isOne();
             isTerminal = true;
-            assertThat(run(server, ENVIRONMENT, "", "queue", "create", "q", "retentionSeconds=x")).isOne();
+            assertThat(run(server, ENVIRONMENT, "", "queue", "create", "q", "retentionSeconds=x"))
+                    .isOne();
 
             var lines = err.toString().lines().toList();
             assertThat(lines.get(0)).startsWith("CreateQueue rejected: code " + code + ", " + message);
@@ -127,7 +140,8 @@ class CmqCommandSupportTest {
                 "{\"code\":6000,\"message\":\"(10050)server internal error\",\"requestId\":\"1\"}",
                 OK + ",\"msgInfoList\":[" + message("two", "h2") + "]}"));
         try (var server = new FakeCmqServer(call -> responses.remove())) {
-            assertThat(run(server, ENVIRONMENT, "", "receive", "q", "--follow", "--max", "2")).isZero();
+            assertThat(run(server, ENVIRONMENT, "", "receive", "q", "--follow", "--max", "2"))
+                    .isZero();
 
             assertThat(out.toString().lines()).containsExactly("one", "two");
             assertThat(err.toString()).startsWith("will retry: ");

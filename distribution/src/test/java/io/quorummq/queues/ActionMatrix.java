@@ -290,6 +290,8 @@ final class ActionMatrix {
             Map.entry("check", "reads a configuration"),
             Map.entry("class-archive", "makes a file of classes"),
             Map.entry("completion", "prints a script"),
+            Map.entry("status", "is short for cluster status"),
+            Map.entry("version", "prints"),
             Map.entry("help", "prints"));
 
     private ActionMatrix() {}

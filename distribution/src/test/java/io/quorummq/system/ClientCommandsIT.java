@@ -21,6 +21,8 @@ final class ClientCommandsIT {
         queue set q trace=1 msgRetentionSeconds=600 rewindSeconds=60
         topic create t
         tenant list
+        status
+        version
         subscription create t s q
         publish t one
         send q two --property n:int=2

@@ -140,7 +140,7 @@ public final class ReceiveCommand implements Callable<Integer> {
                 hasResponded = true;
                 isFailing = false;
                 process(client, messages, out);
-                left -= messages.size(); // Messages that could not be deleted come again, and count then.
+                left -= messages.size(); // Messages that could not be deleted count when they are redelivered.
             } catch (CompletionException e) {
                 if (!hasResponded
                         || !(CmqErrorResponseException.isTransient(e)

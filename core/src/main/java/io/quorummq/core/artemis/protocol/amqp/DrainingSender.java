@@ -25,6 +25,7 @@ import org.apache.qpid.proton.amqp.messaging.Modified;
 import org.apache.qpid.proton.amqp.messaging.Rejected;
 import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.transaction.TransactionalState;
+import org.apache.qpid.proton.amqp.transport.AmqpError;
 import org.apache.qpid.proton.amqp.transport.DeliveryState;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.Delivery;
@@ -45,6 +46,13 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(25);
 
+    static final Duration SLOW_OPENING = Duration.ofSeconds(1);
+
+    /** How long after a link has opened a close may arrive that the client sent before it knew that. */
+    private static final Duration CROSSING_CLOSE_MAX = Duration.ofSeconds(5);
+
+    private final long requestedNanos = System.nanoTime();
+    private long openedNanos = requestedNanos;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final @Nullable SuspendingController suspending;
     private final SettledAckBatcher acks;
@@ -142,18 +150,33 @@ final class DrainingSender extends ProtonServerSenderContext {
         acks.commit();
         var wasOpen = !isClosed();
         var endsSource = isByClient && !isAbandonedSubscription();
+        if (wasOpen && isByClient && !endsSource && !QpidJmsOutcomes.isQpidJms(sender)) {
+            sender.setCondition(new ErrorCondition(
+                    AmqpError.PRECONDITION_FAILED,
+                    "the subscription was kept, because its link opened so slowly that the client may have timed out;"
+                            + " to unsubscribe, open and close the link again"));
+        }
         super.close(endsSource);
         if (wasOpen && endsSource && suspending != null) {
             suspending.deleteQueue();
         }
     }
 
+    @Override
+    public void start() throws ActiveMQAMQPException {
+        super.start();
+        openedNanos = System.nanoTime();
+    }
+
     /**
-     * Closing the link of a durable subscription deletes it. Qpid JMS unsubscribes with a link that has no source,
-     * however, and closes a subscriber's link only if opening it has timed out.
+     * Closing the link of a durable subscription deletes it, but libraries also close a link whose opening has timed out.
+     * Qpid JMS does so only then, because it unsubscribes with a link that has no source. For other clients, the sign is
+     * a close that closely follows a slow opening.
      */
     private boolean isAbandonedSubscription() {
-        return QpidJmsOutcomes.isQpidJms(sender)
+        var mayHaveTimedOut = openedNanos - requestedNanos >= SLOW_OPENING.toNanos()
+                && System.nanoTime() - openedNanos < CROSSING_CLOSE_MAX.toNanos();
+        return (mayHaveTimedOut || QpidJmsOutcomes.isQpidJms(sender))
                 && sender.getRemoteSource() instanceof Source source
                 && LinkSelectorRewriter.isSubscription(source);
     }

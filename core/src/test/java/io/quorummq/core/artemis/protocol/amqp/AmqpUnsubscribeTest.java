@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.QueueBinding;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -106,25 +107,66 @@ final class AmqpUnsubscribeTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void otherClientsUnsubscribeByClosingTheirLink(Place place) throws Exception {
-        start(place);
+    private static ReceiverOptions durable() {
         var options = new ReceiverOptions().linkName("all");
         options.sourceOptions()
                 .durabilityMode(DurabilityMode.UNSETTLED_STATE)
                 .expiryPolicy(ExpiryPolicy.NEVER)
                 .capabilities("topic");
+        return options;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void subscriptionSurvivesASlowOpeningThatAnotherClientGivesUpOn(Place place) throws Exception {
+        start(place);
         try (var client = new AmqpClient(entry)) {
-            var receiver = client.connection()
-                    .openReceiver(topic, options)
+            client.connection()
+                    .openReceiver(topic, durable())
                     .openFuture()
-                    .get();
+                    .get()
+                    .detach();
+            var original = subscriptions().get(0).getID();
+            owner.server().registerBrokerPlugin(new ActiveMQServerConsumerPlugin() {
+                @Override
+                public void beforeCreateConsumer(
+                        long id, QueueBinding queue, SimpleString filter, boolean isBrowser, boolean supportsLarge) {
+                    thaw.completeOnTimeout(null, DrainingSender.SLOW_OPENING.toMillis() * 2, TimeUnit.MILLISECONDS)
+                            .join();
+                }
+            });
+
+            var abandoned = client.connection().openReceiver(topic, durable().openTimeout(100));
+            assertThatThrownBy(() -> abandoned.openFuture().get()).hasMessageContaining("timed out");
+            client.connection().openSession().openFuture().get(); // The broker has now read the close.
+            client.connection().openReceiver(topic, durable()).openFuture().get();
+
+            assertThat(subscriptions().get(0).getID()).isEqualTo(original);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void otherClientsUnsubscribeByClosingTheirLink(Place place) throws Exception {
+        start(place);
+        try (var client = new AmqpClient(entry)) {
+            client.connection()
+                    .openReceiver(topic, durable())
+                    .openFuture()
+                    .get()
+                    .detach();
             assertThat(subscriptions()).hasSize(1);
 
-            receiver.close();
-
-            await().atMost(PATIENCE).until(() -> subscriptions().isEmpty());
+            // A busy machine can make an opening slow, after which the client is told to try again.
+            await().atMost(PATIENCE).until(() -> {
+                client.connection()
+                        .openReceiver(topic, durable())
+                        .openFuture()
+                        .get()
+                        .close();
+                client.connection().openSession().openFuture().get();
+                return subscriptions().isEmpty();
+            });
         }
     }
 }

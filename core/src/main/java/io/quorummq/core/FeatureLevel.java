@@ -113,6 +113,9 @@ public interface FeatureLevel {
     /** The level at which all shards of a tenant are closed before it is deleted, and a leftover part can be restored. */
     int TENANT_CLOSING = 6;
 
+    /** The level at which a queue's attributes may be outside CMQ's ranges. */
+    int NATIVE_RANGES = 6;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

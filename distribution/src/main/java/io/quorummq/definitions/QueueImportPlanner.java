@@ -97,7 +97,7 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
         if (changed.equals(List.of(ACK_TIMEOUT))) {
             // This is the only attribute that a subscription can have.
             var parameters = queue.parameters(changed);
-            var unused = AttributeParams.changes(new RequestParams(parameters)); // Validates the value.
+            var unused = AttributeParams.nativeChanges(parameters); // Validates the value.
             plan.call(ImportPhase.ATTRIBUTES, "set " + queue + " " + queue.show(changed), "SetAckTimeout", parameters);
         } else if (!changed.isEmpty()) {
             var hasPolicy = checkAttributes(plan.afterImport(DefinitionSection.QUEUES, queue.name()));
@@ -157,8 +157,7 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
     }
 
     private static QueueAttributes attributes(Definition queue) {
-        return AttributeParams.changes(new RequestParams(queue.parameters()))
-                .applyTo(QueueAttributes.UNSET, Limits.DEFAULT);
+        return AttributeParams.nativeChanges(queue.parameters()).applyTo(QueueAttributes.UNSET, Limits.DEFAULT);
     }
 
     /** Returns the target of the queue's dead-letter policy. */

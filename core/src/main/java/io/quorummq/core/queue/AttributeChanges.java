@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class AttributeChanges {
     private static final AttributeChanges NONE = new AttributeChanges(new EnumMap<>(QueueAttribute.class), null, false);
     private static final int MAX_RECEIVE_COUNT = 1000;
-    private static final long MIN_TIME_TO_LIVE_SECONDS = 300;
-    private static final long MAX_TIME_TO_LIVE_SECONDS = 43_200;
 
     private final Map<QueueAttribute, Long> values;
     private final @Nullable DeadLetterPolicy deadLetterPolicy;
@@ -33,16 +31,22 @@ public final class AttributeChanges {
         return NONE;
     }
 
+    /** Works like {@link #with(QueueAttribute, long, AttributeRanges)} with CMQ's ranges. */
+    public AttributeChanges with(QueueAttribute attribute, long value) {
+        return with(attribute, value, AttributeRanges.CMQ);
+    }
+
     /**
-     * Returns these changes plus one more, or fails with 4000/10350 if the value is outside CMQ's range.
+     * Returns these changes plus one more, or fails with 4000/10350 if the value is outside its range.
      * {@link QueueAttributes#NO_LIMIT} removes a limit, so that a caller can write back the values that it read.
      */
-    public AttributeChanges with(QueueAttribute attribute, long value) {
-        if (value != attribute.unset() && (value < attribute.min() || value > attribute.max())) {
+    public AttributeChanges with(QueueAttribute attribute, long value, AttributeRanges ranges) {
+        if (!ranges.allows(attribute, value)) {
             if (attribute == QueueAttribute.REWIND && value > 0) {
                 throw CmqError.REWIND_OVER_RETENTION.because(attribute.parameter(), value);
             }
-            throw CmqError.OUT_OF_RANGE.because(attribute.parameter(), value, allowed(attribute, attribute.max()));
+            throw CmqError.OUT_OF_RANGE.because(
+                    attribute.parameter(), value, allowed(attribute, ranges.min(attribute), ranges.max(attribute)));
         }
         var more = new EnumMap<QueueAttribute, Long>(QueueAttribute.class);
         more.putAll(values);
@@ -55,21 +59,23 @@ public final class AttributeChanges {
         return with(attribute, attribute.unset());
     }
 
-    /**
-     * Returns these changes plus a dead-letter policy, or fails with 4000/10720 if its values are outside CMQ's range.
-     */
+    /** Works like {@link #with(DeadLetterPolicy, AttributeRanges)} with CMQ's ranges. */
     public AttributeChanges with(DeadLetterPolicy policy) {
+        return with(policy, AttributeRanges.CMQ);
+    }
+
+    /** Returns these changes plus a dead-letter policy, or fails with 4000/10720 if its limit is outside its range. */
+    public AttributeChanges with(DeadLetterPolicy policy, AttributeRanges ranges) {
         if (policy instanceof DeadLetterPolicy.ByReceiveCount count
                 && (count.maxReceiveCount() < 1 || count.maxReceiveCount() > MAX_RECEIVE_COUNT)) {
             throw CmqError.DEAD_LETTER_PARAMETERS.because(
                     "maxReceiveCount", count.maxReceiveCount(), "1 to " + MAX_RECEIVE_COUNT);
         }
-        if (policy instanceof DeadLetterPolicy.ByAge age) {
-            var seconds = age.maxTimeToLive().toSeconds();
-            if (seconds < MIN_TIME_TO_LIVE_SECONDS || seconds > MAX_TIME_TO_LIVE_SECONDS) {
-                throw CmqError.DEAD_LETTER_PARAMETERS.because(
-                        "maxTimeToLive", seconds, MIN_TIME_TO_LIVE_SECONDS + " to " + MAX_TIME_TO_LIVE_SECONDS);
-            }
+        if (policy instanceof DeadLetterPolicy.ByAge age && !ranges.allows(age)) {
+            throw CmqError.DEAD_LETTER_PARAMETERS.because(
+                    "maxTimeToLive",
+                    age.maxTimeToLive().toSeconds(),
+                    ranges.deadLetterSecondsMin() + " to " + ranges.deadLetterSecondsMax());
         }
         return new AttributeChanges(values, policy, false);
     }
@@ -104,7 +110,11 @@ public final class AttributeChanges {
     }
 
     private static String allowed(QueueAttribute attribute, long max) {
-        return attribute.min() + " to " + max + (attribute.isLimit() ? ", or none" : "");
+        return allowed(attribute, attribute.min(), max);
+    }
+
+    private static String allowed(QueueAttribute attribute, long min, long max) {
+        return min + " to " + max + (attribute.isLimit() ? ", or none" : "");
     }
 
     /** Returns whether the changes set a dead-letter policy. */

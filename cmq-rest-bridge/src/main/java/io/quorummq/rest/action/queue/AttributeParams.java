@@ -3,8 +3,11 @@ package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.AttributeRanges;
 import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.rest.action.RequestParams;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,6 +17,9 @@ import java.util.Set;
 
 /** Parses queue attributes from request parameters, and formats them as response members. */
 public final class AttributeParams {
+    /** The parameter whose presence selects {@link AttributeRanges#NATIVE}. Earlier versions ignore it. */
+    public static final String NATIVE_RANGES = "NativeRanges";
+
     /**
      * The value that unsets an attribute. CMQ has no such value. An empty value, which SDKs send for attributes that
      * they do not set, changes nothing.
@@ -25,11 +31,23 @@ public final class AttributeParams {
 
     private AttributeParams() {}
 
+    /** Returns the changes that the parameters of a command request. */
+    public static AttributeChanges nativeChanges(Map<String, String> parameters) {
+        return changes(new RequestParams(parameters), QueueAttributes.UNSET, AttributeRanges.NATIVE);
+    }
+
     /**
      * Returns the attribute changes that the caller requested. The dead-letter policy may be given as JSON or as flat
-     * parameters, but not as both.
+     * parameters, but not as both. A CMQ client may write back a current value that is outside CMQ's range.
      */
-    public static AttributeChanges changes(RequestParams params) {
+    public static AttributeChanges changes(RequestParams params, QueueAttributes current) {
+        return changes(
+                params,
+                current,
+                params.all().containsKey(NATIVE_RANGES) ? AttributeRanges.NATIVE : AttributeRanges.CMQ);
+    }
+
+    private static AttributeChanges changes(RequestParams params, QueueAttributes current, AttributeRanges ranges) {
         var changes = AttributeChanges.none();
         for (var attribute : QueueAttribute.values()) {
             if (isNone(params, attribute.parameter())) {
@@ -40,7 +58,8 @@ public final class AttributeParams {
                     ? params.flag(attribute.parameter())
                     : params.integer(attribute.parameter());
             if (value.isPresent()) {
-                changes = changes.with(attribute, value.getAsInt());
+                var isUnchanged = value.getAsInt() == attribute.of(current);
+                changes = changes.with(attribute, value.getAsInt(), isUnchanged ? AttributeRanges.NATIVE : ranges);
             }
         }
         var flat = flatPolicy(params);
@@ -51,12 +70,17 @@ public final class AttributeParams {
         }
         if (isNone(params, "deadLetterPolicy")) {
             changes = changes.withoutDeadLetterPolicy();
-        } else if (json.isPresent()) {
-            changes = changes.with(DeadLetterParams.parse(json.get()));
-        } else if (!flat.isEmpty()) {
-            changes = changes.with(DeadLetterParams.policy(flat));
+        } else if (json.isPresent() || !flat.isEmpty()) {
+            var policy = json.map(DeadLetterParams::parse).orElseGet(() -> DeadLetterParams.policy(flat));
+            changes = changes.with(policy, hasSameAge(policy, current) ? AttributeRanges.NATIVE : ranges);
         }
         return changes;
+    }
+
+    private static boolean hasSameAge(DeadLetterPolicy policy, QueueAttributes current) {
+        return policy instanceof DeadLetterPolicy.ByAge wanted
+                && current.deadLetterPolicy().orElse(null) instanceof DeadLetterPolicy.ByAge present
+                && wanted.maxTimeToLive().equals(present.maxTimeToLive());
     }
 
     /** Returns the attributes and timestamps of a queue, including its dead-letter policy. */

@@ -2,6 +2,7 @@
 package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 public final class CreateQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.create(params.queueName("queueName"), AttributeParams.changes(params))
+        return queues.create(params.queueName("queueName"), AttributeParams.changes(params, QueueAttributes.UNSET))
                 .thenApply(created -> Reply.of("queueId", created.queue().id()));
     }
 

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 public final class PreviewQueueAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.getExact(params.queueName("queueName"))
-                .preview(AttributeParams.changes(params))
+        var current = queues.getExact(params.queueName("queueName"));
+        return current.preview(AttributeParams.changes(params, current.queue().attributes()))
                 .thenApply(preview -> {
                     var members = AttributeParams.members(preview.queue());
                     members.put("tooOldMsgNum", preview.tooOld());

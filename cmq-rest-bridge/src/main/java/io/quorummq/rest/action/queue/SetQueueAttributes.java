@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 public final class SetQueueAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.getExact(params.queueName("queueName"))
-                .set(AttributeParams.changes(params))
+        var current = queues.getExact(params.queueName("queueName"));
+        return current.set(AttributeParams.changes(params, current.queue().attributes()))
                 .thenApply(queue -> Reply.of(AttributeParams.members(queue)));
     }
 

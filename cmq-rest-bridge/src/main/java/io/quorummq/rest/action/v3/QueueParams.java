@@ -27,7 +27,7 @@ final class QueueParams {
     static AttributeChanges changes(V3ApiVersion version, RequestParams params, QueueAttributes current) {
         var isPolicyGiven = Stream.of(QUEUE, POLICY, COUNT, AGE)
                 .anyMatch(name -> params.text(name).isPresent());
-        var changes = AttributeParams.changes(isPolicyGiven ? withWholePolicy(params, current) : params);
+        var changes = AttributeParams.changes(isPolicyGiven ? withWholePolicy(params, current) : params, current);
         return version == V3ApiVersion.TDMQ ? changes.withRetentionCoveringRewind(current) : changes;
     }
 

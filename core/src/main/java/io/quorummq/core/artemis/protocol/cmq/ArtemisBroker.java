@@ -53,6 +53,7 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.message.SendPolicies;
+import io.quorummq.core.queue.AttributeLevels;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.Imbalance;
@@ -323,7 +324,7 @@ public final class ArtemisBroker implements Broker {
             if (server.getPostOffice().getBinding(address) != null) {
                 throw CmqError.QUEUE_EXISTS.exception();
             }
-            requireClusterSupport(attributes);
+            AttributeLevels.require(level(), attributes);
             context.part(TenantEngine.class).requireCapacity(QueueAddress.queue(address));
             var pending = new QueueRecord(name, "", attributes, true, now, now);
             // Store the record first, because a queue without its attributes would be worse than attributes without a
@@ -348,7 +349,7 @@ public final class ArtemisBroker implements Broker {
         return control.call(() -> {
             var gate = gate(queue.name());
             requireStorable(queue.name(), attributes);
-            requireClusterSupport(attributes);
+            AttributeLevels.require(level(), attributes);
             var modified = Instant.ofEpochMilli(context.now());
             var updated = new QueueRecord(queue.name(), queue.id(), attributes, true, queue.created(), modified);
             records.store(updated);
@@ -532,23 +533,6 @@ public final class ArtemisBroker implements Broker {
     public CompletionStage<List<ReceiptHandle>> deleteLeased(QueueRecord queue, List<ReceiptHandle> handles) {
         var gate = gate(queue.name());
         return deletion.delete(gate, gate.leases(), handles);
-    }
-
-    private void requireClusterSupport(QueueAttributes attributes) {
-        attributes.optional().forEach((attribute, value) -> {
-            var needed = switch (attribute) {
-                case ORDERED_GROUPS -> FeatureLevel.OWNERSHIP;
-                case ACK_TIMEOUT -> FeatureLevel.DELIVERY_CONTROL;
-                default -> FeatureLevel.TOPICS;
-            };
-            if (!level().allows(needed)) {
-                throw CmqError.PARAMETERS_ERROR.because(
-                        attribute.parameter(),
-                        value,
-                        "only after all nodes support this attribute; 'quorummq cluster status' lists"
-                                + " the nodes that need an upgrade");
-            }
-        });
     }
 
     private void requireStorable(QueueName name, QueueAttributes attributes) {

@@ -11,9 +11,6 @@ import java.util.Map;
 public final class InitialCredentialProvider {
     private static final String ID = "QUORUMMQ_SECRET_ID";
     private static final String KEY = "QUORUMMQ_SECRET_KEY";
-    private static final String SIGNING_PREFIX = "AKID";
-    private static final String CHARACTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-    private static final int LENGTH = 32;
 
     private final Map<String, String> environment;
     private final SecureRandom random;
@@ -29,7 +26,7 @@ public final class InitialCredentialProvider {
         var id = environment.getOrDefault(ID, "").strip();
         var key = environment.getOrDefault(KEY, "").strip();
         if (id.isEmpty() && key.isEmpty()) {
-            return administrator(generate(random));
+            return administrator(Credential.generate(random));
         }
         if (id.isEmpty() || key.isEmpty()) {
             throw new ConfigurationException((id.isEmpty() ? KEY : ID) + " is set in the environment, but "
@@ -45,17 +42,5 @@ public final class InitialCredentialProvider {
     /** Returns the random source for all IDs and keys of a new instance. */
     SecureRandom random() {
         return random;
-    }
-
-    /** Generates a credential that can sign requests. The ID and the key each contain about 190 random bits. */
-    public static Credential generate(SecureRandom random) {
-        return new Credential(SIGNING_PREFIX + text(random), text(random));
-    }
-
-    private static String text(SecureRandom random) {
-        return random.ints(LENGTH, 0, CHARACTERS.length())
-                .mapToObj(CHARACTERS::charAt)
-                .collect(StringBuilder::new, StringBuilder::append, StringBuilder::append)
-                .toString();
     }
 }

@@ -5,7 +5,6 @@ import io.quorummq.cli.client.ClusterOptions;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cluster.ClusterConnector;
-import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.definitions.User;
@@ -64,8 +63,7 @@ public final class CredentialCommand implements Runnable {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Add a credential and print it. Only IDs that begin with AKID can sign HTTP requests; any"
-                    + " ID can log in over JMS and AMQP.")
+            description = "Add a credential and print it. Only CMQ SDKs need an ID that begins with AKID.")
     void add(
             @Mixin ClusterOptions cluster,
             @Parameters(arity = "0..1", paramLabel = "SECRET_ID", description = "Secret ID; generated if omitted")
@@ -90,7 +88,7 @@ public final class CredentialCommand implements Runnable {
             @Option(names = "--near", paramLabel = "NAME", description = NEAR) @Nullable String near,
             @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
-        var generated = InitialCredentialProvider.generate(random);
+        var generated = Credential.generate(random);
         var added = new Credential(
                         Optional.ofNullable(secretId).orElse(generated.secretId()),
                         Optional.ofNullable(secretKey).orElse(generated.secretKey()))
@@ -202,7 +200,7 @@ public final class CredentialCommand implements Runnable {
         private @Nullable String given;
 
         private String key(SecureRandom random) {
-            return given == null ? InitialCredentialProvider.generate(random).secretKey() : given;
+            return given == null ? Credential.generate(random).secretKey() : given;
         }
     }
 

@@ -3,7 +3,6 @@ package io.quorummq.localcluster;
 
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
-import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
@@ -69,7 +68,7 @@ public final class LocalCluster implements AutoCloseable {
     private LocalCluster(ClusterSettings settings, Launcher launcher, SecureRandom random, LongSupplier nanoTime) {
         this.shardCount = settings.shards();
         this.settings = settings;
-        this.credential = InitialCredentialProvider.generate(random);
+        this.credential = Credential.generate(random);
         this.random = random;
         this.poller = new Poller(nanoTime, Poller.SYSTEM.sleeper());
         this.commands = new NodeCommands(settings, launcher, credential);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
+import io.quorummq.core.TrialMode;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.LoginRequest;
@@ -68,7 +69,8 @@ final class RestAuthenticator {
         CrossSiteGuard.check(headers);
         if (!isTls && !allowsPlaintext && !client.isLoopbackAddress()) {
             throw ProblemType.TLS_REQUIRED.because("Without TLS, the REST API accepts requests only from the node's"
-                    + " own machine. Use 'https-port' of CmqBridge in broker.xml, or set 'rest-allow-plaintext'.");
+                    + " own machine. Use 'https-port' of CmqBridge in broker.xml, or set 'rest-allow-plaintext'."
+                    + " To try a container on your own machine, set " + TrialMode.VARIABLE + "=true.");
         }
         var login = HttpLogins.read(headers, certificates).orElseThrow(RestAuthenticator::loginRequired);
         var name = login.user();

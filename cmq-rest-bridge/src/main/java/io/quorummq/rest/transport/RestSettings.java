@@ -4,6 +4,7 @@ package io.quorummq.rest.transport;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.Limits;
 import io.quorummq.core.PluginProperties;
+import io.quorummq.core.TrialMode;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.core.queue.QueueAttribute;
@@ -110,7 +111,7 @@ public record RestSettings(
                 read.seconds("request-timeout-seconds", Duration.ofSeconds(30), 1, 3600),
                 read.seconds("timestamp-window-seconds", Duration.ofSeconds(7200), 1, 100_000_000),
                 read.isTrue("gateway-errors", false),
-                read.isTrue("rest-allow-plaintext", false),
+                read.isTrue("rest-allow-plaintext", TrialMode.isEnabled()),
                 read.isTrue("rest-allow-configuration", false),
                 new RequestSettings(
                         read.list("advertised-addresses"),

@@ -4,6 +4,7 @@ package io.quorummq.node;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.TrialMode;
 import io.quorummq.node.monitoring.AcceptorPortChecks;
 import io.quorummq.rest.http.CmqHttpServer;
 import java.io.IOException;
@@ -44,12 +45,19 @@ final class ServingState implements NodeService {
     public void start() {
         var acceptors = node.configuration().acceptors();
         AcceptorPortChecks.warnAboutPlaintextAcceptors(acceptors);
+        if (TrialMode.isEnabled()) {
+            LOG.warn(
+                    "{} is true, so the REST API and the console accept logins without TLS. Publish their ports only on loopback",
+                    TrialMode.VARIABLE);
+        }
         announce(node.home().cmqEndpoint(), cmq.endpoints().get(0));
         isServing = true;
         LOG.info(
                 "Serving CMQ at {}; JMS and AMQP are served at {} while this node reaches a leader",
                 cmq.endpoints(),
-                acceptors);
+                acceptors.stream()
+                        .map(acceptor -> acceptor.host() + ":" + acceptor.port())
+                        .toList());
     }
 
     private static void announce(Path file, Object where) {

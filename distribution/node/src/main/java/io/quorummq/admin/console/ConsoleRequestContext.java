@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
+import io.quorummq.core.TrialMode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -37,7 +38,10 @@ record ConsoleRequestContext(boolean isTls, InetAddress client, String host) {
      * plaintext. With TLS, Jetty validates the host name against the certificate.
      */
     boolean isPrivate() {
-        return isTls || (client.isLoopbackAddress() && LOOPBACK.matcher(host).matches());
+        // A port that a container publishes on its host's loopback is reached from the address of a gateway.
+        return isTls
+                || ((client.isLoopbackAddress() || TrialMode.isEnabled())
+                        && LOOPBACK.matcher(host).matches());
     }
 
     void requirePrivate() {
@@ -46,7 +50,8 @@ record ConsoleRequestContext(boolean isTls, InetAddress client, String host) {
                     HttpStatus.FORBIDDEN_403,
                     "Without TLS, the console is available only from the node's own machine, through"
                             + " localhost or 127.0.0.1. Use its HTTPS port ('https-port', 'key-store' and"
-                            + " 'key-store-password' of AdminPlugin in broker.xml), or a tunnel such as 'ssh -L'.");
+                            + " 'key-store-password' of AdminPlugin in broker.xml), or a tunnel such as 'ssh -L'. To try it in a"
+                            + " container on your own machine, set " + TrialMode.VARIABLE + "=true and use localhost.");
         }
     }
 

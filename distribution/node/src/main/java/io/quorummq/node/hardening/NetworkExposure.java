@@ -5,6 +5,7 @@ import io.quorummq.admin.AdminPlugin;
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.config.HostName;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.core.TrialMode;
 import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
@@ -67,6 +68,9 @@ final class NetworkExposure {
     }
 
     Stream<String> plaintextRestLogins() {
+        if (TrialMode.isEnabled()) {
+            return Stream.of(TrialMode.VARIABLE + " is true");
+        }
         return rest.restAllowsPlaintext() ? Stream.of("rest-allow-plaintext of CmqBridge is true") : Stream.empty();
     }
 

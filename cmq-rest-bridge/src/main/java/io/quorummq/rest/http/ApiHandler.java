@@ -14,11 +14,13 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -32,10 +34,15 @@ import org.eclipse.jetty.util.thread.Scheduler;
  */
 final class ApiHandler extends Handler.Abstract {
     private static final Set<String> PATHS = Set.of("/", "/v2/index.php", "/v2/index.php/v2/index.php");
+    /** The path at which the commands call CMQ actions with a password, for a user who cannot sign requests. */
+    private static final String COMMANDS_PATH = "/commands";
+
     private static final HttpField JSON =
             new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/json;charset=utf-8");
     private static final HttpField CLOSE = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
     private static final byte[] NO_BODY = {};
+    private static final String SIGNPOST = "This port serves QuorumMQ's REST API, which " + RestApi.ROOT
+            + "/openapi.json describes, and the CMQ API.\nThe web console is at /console/ on the admin port, 9090 by default.\n";
 
     private final CmqRequestHandler cmq;
     private final RestDispatcher rest;
@@ -85,6 +92,11 @@ final class ApiHandler extends Handler.Abstract {
         } else if (isAmbiguous(request.getHttpURI())) {
             response.getHeaders().put(CLOSE);
             Response.writeError(request, response, done, 400);
+        } else if (COMMANDS_PATH.equals(path) && "POST".equals(method)) {
+            serveCommand(request, response, done);
+        } else if (isBrowserAtRoot(request)) {
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain;charset=utf-8");
+            Content.Sink.write(response, true, SIGNPOST, done);
         } else if (path == null || !PATHS.contains(path)) {
             Response.writeError(request, response, done, 404);
         } else if (!"GET".equals(method) && !"POST".equals(method)) {
@@ -109,6 +121,30 @@ final class ApiHandler extends Handler.Abstract {
 
     private static boolean isAmbiguous(HttpURI uri) {
         return uri.hasViolations() && !uri.getViolations().stream().allMatch(UriCompliance.DEFAULT::allows);
+    }
+
+    private static boolean isBrowserAtRoot(Request request) {
+        return "/".equals(request.getHttpURI().getPathQuery())
+                && "GET".equals(request.getMethod())
+                && request.getHeaders().contains(HttpHeader.ACCEPT, "text/html");
+    }
+
+    /** The login is that of the REST API, with its rules for TLS, external users and guessing. */
+    private void serveCommand(Request request, Response response, Callback callback) {
+        rest.admit(
+                request,
+                response,
+                discardingBody(request, callback),
+                login -> readBody(
+                        request,
+                        response,
+                        callback,
+                        true,
+                        (body, end) -> respond(
+                                request,
+                                () -> cmq.handleFor(login.account(), request, body),
+                                timed(request, response),
+                                end)));
     }
 
     /** Reads the body only after the request has been authenticated by its headers. */
@@ -156,8 +192,13 @@ final class ApiHandler extends Handler.Abstract {
     }
 
     private void serveCmq(Request request, byte[] body, Response response, Callback callback) {
+        respond(request, () -> cmq.handle(request, body), response, callback);
+    }
+
+    private static void respond(
+            Request request, Supplier<CompletionStage<byte[]>> call, Response response, Callback callback) {
         try {
-            cmq.handle(request, body).whenComplete((json, bug) -> {
+            call.get().whenComplete((json, bug) -> {
                 if (bug == null) {
                     writeJson(response, json, callback);
                 } else {

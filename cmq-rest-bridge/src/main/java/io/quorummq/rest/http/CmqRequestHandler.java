@@ -7,6 +7,7 @@ import io.quorummq.rest.request.ApiResponse;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.RequestRouter;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.server.Request;
 
@@ -37,6 +38,19 @@ final class CmqRequestHandler {
      */
     CompletionStage<byte[]> handle(Request http, byte[] body) {
         return V3RequestHandler.isV3Request(http) ? v3.handle(http, body) : new V2Call(http).process(body);
+    }
+
+    /** Returns the JSON response to an unsigned API 2.0 request of a user who has logged in. */
+    CompletionStage<byte[]> handleFor(String account, Request http, byte[] body) {
+        var id = requests.nextId();
+        var request = CmqRequest.of(http);
+        return requests.handle(id, request.connection(), () -> {
+                    var parameters = new HashMap<>(FormParser.parse(body, "body"));
+                    parameters.put("SecretId", account);
+                    var action = new RequestParams(parameters).required("Action");
+                    return new AuthenticatedRequest(id, 0, action, parameters, routes.endpointFor(request.host()));
+                })
+                .thenApply(response -> answers.writeForClient(response, id, 0));
     }
 
     /** The state of one API 2.0 request while it is being processed. */

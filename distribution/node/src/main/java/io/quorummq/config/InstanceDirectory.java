@@ -32,6 +32,14 @@ public record InstanceDirectory(Path directory) {
         return etc().resolve("credential");
     }
 
+    /**
+     * Returns the file that names the credential of the commands. Without it, they prefer one that can sign requests, so
+     * it is created only with a first credential that cannot.
+     */
+    public Path commandUser() {
+        return etc().resolve("command-user");
+    }
+
     /** Returns the path of the file that identifies the node's cluster and lists the endpoints of its nodes. */
     public Path cluster() {
         return etc().resolve("cluster.properties");

@@ -81,8 +81,19 @@ public final class InstanceDirectoryInitializer {
             return Optional.empty();
         }
         var credential = firstCredential.get();
-        CredentialFile.create(home.credentials(), credential, System::nanoTime);
+        createCredentialFile(home, credential);
         return Optional.of(credential);
+    }
+
+    private static CredentialFile createCredentialFile(InstanceDirectory home, Credential first) {
+        if (!first.canSign()) {
+            try {
+                write(home.commandUser(), first.secretId() + "\n", "rw-------");
+            } catch (IOException e) {
+                throw new ConfigurationException("cannot create " + home.commandUser() + ": " + FileFailure.text(e), e);
+            }
+        }
+        return CredentialFile.create(home.credentials(), first, System::nanoTime);
     }
 
     /** Fails unless the path is absent or an empty directory. */
@@ -110,8 +121,7 @@ public final class InstanceDirectoryInitializer {
             createDirectory(home.bin());
             write(home.launcher(), launcherText(), "rwx------");
             if (!instance.credentials().isEmpty()) {
-                var first = instance.credentials().get(0);
-                var file = CredentialFile.create(home.credentials(), first, System::nanoTime);
+                var file = createCredentialFile(home, instance.credentials().get(0));
                 instance.credentials().stream().skip(1).forEach(file::add);
             }
             write(home.brokerXml(), instance.brokerXml(), "rw-------");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
+import io.quorummq.cli.option.EndpointConverter;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.config.InstanceDirectory;
@@ -20,6 +21,7 @@ public final class ClusterOptions {
     @Option(
             names = "--endpoint",
             paramLabel = "URL",
+            converter = EndpointConverter.class,
             description = "Use the REST API of this node, with the administrator's credential in QUORUMMQ_SECRET_ID"
                     + " and QUORUMMQ_SECRET_KEY, or with that of --home")
     private @Nullable URI endpoint;
@@ -41,6 +43,6 @@ public final class ClusterOptions {
                                         System.getenv(),
                                         Path.of(""),
                                         home.given().orElse(null))
-                                .required()));
+                                .login()));
     }
 }

@@ -2,6 +2,7 @@
 package io.quorummq.cli.client;
 
 import io.quorummq.cli.option.ClientUrlFormatter;
+import io.quorummq.cli.option.EndpointConverter;
 import io.quorummq.cli.option.PointInTime;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.output.TimeLeft;
@@ -72,7 +73,8 @@ public final class CmqCommandSupport {
             names = "--endpoint",
             scope = ScopeType.INHERIT,
             paramLabel = "URL",
-            description = "CMQ endpoint of the node (default: the endpoint of the instance's running node, otherwise "
+            converter = EndpointConverter.class,
+            description = "HTTP endpoint of the node (default: the endpoint of the instance's running node, otherwise "
                     + DEFAULT_ENDPOINT + ")")
     private @Nullable URI endpoint;
 
@@ -144,7 +146,7 @@ public final class CmqCommandSupport {
 
     /** Returns a client of the REST API, if the node was specified by its endpoint. */
     public Optional<RestClient> rest() {
-        return Optional.ofNullable(endpoint).map(url -> new RestClient(url, login.required()));
+        return Optional.ofNullable(endpoint).map(url -> new RestClient(url, login.login()));
     }
 
     public Terminal terminal() {
@@ -163,7 +165,7 @@ public final class CmqCommandSupport {
 
     /** Returns the ID of the credential in use. */
     public String caller() {
-        return login.required().secretId();
+        return login.login().user();
     }
 
     private CmqClient client(CommandSpec command) {
@@ -174,7 +176,7 @@ public final class CmqCommandSupport {
                             .map(ClientUrlFormatter::of)
                             .map(URI::create)
                             .orElse(URI.create(DEFAULT_ENDPOINT));
-            return CmqClient.blocking(given, login.required(), clock, random).actingFor(tenant);
+            return CmqClient.forCommands(given, login.login(), clock, random).actingFor(tenant);
         } catch (CredentialException | IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }

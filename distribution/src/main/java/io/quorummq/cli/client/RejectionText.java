@@ -28,7 +28,6 @@ final class RejectionText {
             entry(CmqError.OUT_OF_RANGE, "%s is out of range"),
             entry(CmqError.WRONG_TYPE, "%s has an invalid value"),
             entry(CmqError.MISSING_PARAMETER, "%s is required"),
-            entry(CmqError.SECRET_ID_FORMAT, "this command needs a user whose name begins with AKID"),
             entry(CmqError.SECRET_ID_UNKNOWN, "the user does not exist"),
             entry(CmqError.AUTHENTICATION_FAILED, "the key is wrong, or this machine's clock differs from the node's"),
             entry(CmqError.NO_PERMISSION, "permission denied"),

@@ -3,10 +3,9 @@ package io.quorummq.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.cmqclient.ClientLogin;
 import io.quorummq.cmqclient.ResponseRow;
-import io.quorummq.config.HostName;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.rest.api.RestApi;
@@ -22,7 +21,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Map;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -47,16 +45,15 @@ public final class RestClient {
     private boolean maySendKey;
 
     /** Creates a client without connecting. The endpoint's path is ignored, so the URL of either HTTP API will do. */
-    public RestClient(URI endpoint, Credential credential) {
+    public RestClient(URI endpoint, ClientLogin login) {
         var isTls = "https".equals(endpoint.getScheme());
         if (!(isTls || "http".equals(endpoint.getScheme())) || endpoint.getHost() == null) {
             throw new ConfigurationException(
                     "endpoint=" + endpoint + ", allowed: http://HOST[:PORT] or https://HOST[:PORT]");
         }
         root = endpoint.resolve(RestApi.ROOT + "/");
-        var login = credential.secretId() + ":" + credential.secretKey();
-        authorization = "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
-        maySendKey = isTls || new HostName(endpoint.getHost().replaceAll("[\\[\\]]", "")).isLoopback();
+        authorization = login.authorization();
+        maySendKey = !ClientLogin.isExposedAt(endpoint);
     }
 
     /** Encodes a name as one segment of a path. */

@@ -1,30 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cmqclient;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.json.Json;
 import java.io.IOException;
+import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transport of the CMQ client that makes one call at a time on the caller's thread, using the JDK HTTP client that
  * loads the fewest classes.
+ *
+ * @param login the password to send with each call; null if the calls are signed
  */
-record BlockingTransport(CmqClientEndpoint endpoint, Duration connectTimeout) implements CmqClientTransport {
+record BlockingTransport(
+        CmqClientEndpoint endpoint, @Nullable ClientLogin login, Duration connectTimeout)
+        implements CmqClientTransport {
     private static final int BUFFER_BYTES = 16 << 10;
+    private static final String COMMANDS_PATH = "/commands";
 
     @Override
     public void post(CmqClientCall call) {
         try {
-            var http = openConnection(call);
-            try (var out = http.getOutputStream()) {
-                out.write(call.form());
+            if (login != null && ClientLogin.isExposedAt(endpoint.uri())) {
+                requirePlaintextAllowed(call);
             }
-            var status = http.getResponseCode();
+            var http = openConnection(call, call.form().length);
+            if (login != null) {
+                http.setRequestProperty("Authorization", login.authorization());
+            }
+            var status = send(http, call.form());
             if (status == HttpURLConnection.HTTP_OK) {
                 read(http, call);
+            } else if (login != null) {
+                throw rejection(http, status);
             } else {
                 http.disconnect();
             }
@@ -36,16 +51,64 @@ record BlockingTransport(CmqClientEndpoint endpoint, Duration connectTimeout) im
         }
     }
 
-    private HttpURLConnection openConnection(CmqClientCall call) throws IOException {
-        var http = (HttpURLConnection)
-                endpoint.uri().resolve(endpoint.path()).toURL().openConnection(Proxy.NO_PROXY);
+    /** A node that requires TLS says so before it asks for a login, so the password need not cross the network in vain. */
+    private void requirePlaintextAllowed(CmqClientCall call) throws IOException {
+        var http = openConnection(call, 0);
+        var status = send(http, new byte[0]);
+        if (status != HttpURLConnection.HTTP_UNAUTHORIZED) {
+            throw rejection(http, status);
+        }
+        http.disconnect();
+    }
+
+    private static int send(HttpURLConnection http, byte[] form) throws IOException {
+        try (var out = http.getOutputStream()) {
+            out.write(form);
+        }
+        try {
+            return http.getResponseCode();
+        } catch (HttpRetryException e) {
+            return e.responseCode();
+        }
+    }
+
+    /** Explains the status of a call with a password. A rejected login is final, whereas other failures may pass. */
+    private static IOException rejection(HttpURLConnection http, int status) throws IOException {
+        try (var in = http.getErrorStream()) {
+            var body = in == null ? "" : new String(in.readNBytes(BUFFER_BYTES), UTF_8);
+            return switch (status) {
+                case HttpURLConnection.HTTP_UNAUTHORIZED ->
+                    new LoginRejectedException("the user name or the key is wrong");
+                case HttpURLConnection.HTTP_NOT_FOUND ->
+                    new LoginRejectedException(
+                            "this is not a node, or the node is older than this command and accepts only users whose name begins with AKID");
+                case HttpURLConnection.HTTP_FORBIDDEN -> new LoginRejectedException(detail(body, status));
+                default -> new IOException(detail(body, status));
+            };
+        } finally {
+            http.disconnect();
+        }
+    }
+
+    private static String detail(String problem, int status) {
+        try {
+            return String.valueOf(
+                    Json.parse(problem.getBytes(UTF_8)).getOrDefault("detail", "unexpected HTTP status " + status));
+        } catch (IllegalArgumentException notJson) {
+            return "unexpected HTTP status " + status;
+        }
+    }
+
+    private HttpURLConnection openConnection(CmqClientCall call, int bodyBytes) throws IOException {
+        var path = login == null ? endpoint.path() : COMMANDS_PATH;
+        var http = (HttpURLConnection) endpoint.uri().resolve(path).toURL().openConnection(Proxy.NO_PROXY);
         http.setDoOutput(true);
         http.setRequestProperty("Content-Type", CmqClientCall.CONTENT_TYPE);
         http.setInstanceFollowRedirects(false);
         http.setConnectTimeout((int) connectTimeout.toMillis());
         http.setReadTimeout((int) call.timeout().toMillis());
         // Stream the body, because the JDK resends a buffered body when the connection breaks.
-        http.setFixedLengthStreamingMode(call.form().length);
+        http.setFixedLengthStreamingMode(bodyBytes);
         return http;
     }
 

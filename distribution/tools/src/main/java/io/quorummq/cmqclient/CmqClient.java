@@ -3,6 +3,7 @@ package io.quorummq.cmqclient;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.rest.action.queue.AttributeParams;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,41 +60,32 @@ public final class CmqClient implements AutoCloseable {
             CmqClientSettings settings,
             InstantSource clock,
             RandomGenerator random) {
-        this(
-                CmqClientEndpoint.of(endpoint),
-                credential,
-                settings.timeout(),
-                clock,
-                random,
-                to -> new PooledTransport(to, settings));
+        this.endpoint = CmqClientEndpoint.of(endpoint);
+        this.timeout = settings.timeout();
+        this.form = new SignedFormBuilder(this.endpoint, credential, Map.of(), clock, random.nextInt(1 << 30));
+        this.transport = new PooledTransport(this.endpoint, settings);
     }
 
-    private CmqClient(
-            CmqClientEndpoint endpoint,
-            Credential credential,
-            Duration timeout,
-            InstantSource clock,
-            RandomGenerator random,
-            Function<CmqClientEndpoint, CmqClientTransport> transport) {
+    private CmqClient(CmqClientEndpoint endpoint, SignedFormBuilder form, @Nullable ClientLogin password) {
         this.endpoint = endpoint;
-        this.timeout = timeout;
-        this.form = new SignedFormBuilder(endpoint, credential, clock, random.nextInt(1 << 30));
-        this.transport = transport.apply(endpoint);
+        this.timeout = CmqClientSettings.DEFAULT.timeout();
+        this.form = form;
+        this.transport = new BlockingTransport(endpoint, password, timeout);
     }
 
-    /**
-     * Returns a client whose methods block until the response has arrived. It is intended for CLI commands, for which
-     * starting a connection pool would take longer than the command itself.
-     */
+    /** Returns a client whose methods block until the response has arrived. It starts faster than a connection pool. */
     public static CmqClient blocking(URI endpoint, Credential credential, InstantSource clock, RandomGenerator random) {
-        var timeout = CmqClientSettings.DEFAULT.timeout();
-        return new CmqClient(
-                CmqClientEndpoint.of(endpoint),
-                credential,
-                timeout,
-                clock,
-                random,
-                to -> new BlockingTransport(to, timeout));
+        var to = CmqClientEndpoint.of(endpoint);
+        return new CmqClient(to, new SignedFormBuilder(to, credential, Map.of(), clock, random.nextInt(1 << 30)), null);
+    }
+
+    /** Returns the blocking client of the commands, which CMQ's rules for user names and attribute ranges do not bind. */
+    public static CmqClient forCommands(URI endpoint, ClientLogin login, InstantSource clock, RandomGenerator random) {
+        var to = CmqClientEndpoint.of(endpoint);
+        var signer = login.canSign() ? new Credential(login.user(), login.password()) : null;
+        var form = new SignedFormBuilder(
+                to, signer, Map.of(AttributeParams.NATIVE_RANGES, "1"), clock, random.nextInt(1 << 30));
+        return new CmqClient(to, form, signer == null ? login : null);
     }
 
     /** Creates a queue with the given attributes, keyed by their CMQ names, and returns its ID. */

@@ -39,7 +39,8 @@ public abstract sealed class CmqErrorResponseException extends RuntimeException 
 
     /** Returns whether a retry may succeed, because no node was reachable or there is currently no leader. */
     public static boolean isTransient(CompletionException failure) {
-        return failure.getCause() instanceof CmqTransportException
+        return (failure.getCause() instanceof CmqTransportException lost
+                        && !(lost.getCause() instanceof LoginRejectedException))
                 || (failure.getCause() instanceof CmqErrorResponseException rejection
                         && rejection.code == CmqError.INTERNAL_ERROR.code());
     }

@@ -15,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -103,12 +105,20 @@ public final class LoginOptions {
     }
 
     /**
-     * Returns the credential for signing requests. If there is none, throws a {@link CredentialException} that explains
+     * Returns the credential. If there is none, throws a {@link CredentialException} that explains
      * how to provide one.
      */
     public Credential required() {
         return find().orElseThrow(() -> new CredentialException("no credential found: set " + ID + " and " + KEY
                 + ", or specify the node's instance directory with --home DIR"));
+    }
+
+    /** Works like {@link #required}, but also accepts a user who cannot sign requests, such as an external one. */
+    public ClientLogin login() {
+        if (home == null && environment.containsKey(ID) && !Credential.canSign(variable(ID))) {
+            return new ClientLogin(variable(ID), variable(KEY));
+        }
+        return ClientLogin.of(required());
     }
 
     /**
@@ -117,14 +127,14 @@ public final class LoginOptions {
      */
     public Optional<Credential> find() {
         if (home != null) {
-            return Optional.of(firstSigningCredential(home));
+            return Optional.of(credentialOf(home));
         }
         if (environment.containsKey(ID) || environment.containsKey(KEY)) {
             return Optional.of(new Credential(variable(ID), variable(KEY)));
         }
         var defaultHome = defaultHome();
         return Files.exists(InstanceDirectory.at(defaultHome).credentials())
-                ? Optional.of(firstSigningCredential(defaultHome))
+                ? Optional.of(credentialOf(defaultHome))
                 : Optional.empty();
     }
 
@@ -137,17 +147,33 @@ public final class LoginOptions {
         return value.strip();
     }
 
-    private static Credential firstSigningCredential(Path home) {
+    private static Credential credentialOf(Path home) {
         var file = InstanceDirectory.at(home).credentials();
         if (!Files.exists(file)) {
             throw new CredentialException(
                     "no instance directory at " + InstanceDirectory.at(home).directory()
                             + ": specify one with --home or " + HOME + ", or create one with 'quorummq create'");
         }
-        return CredentialFile.open(file, System::nanoTime).list().stream()
-                .filter(Credential::canSign)
+        var usable = CredentialFile.open(file, System::nanoTime).list().stream()
+                .filter(credential -> credential.plaintextKeys().contains(credential.secretKey()))
+                .toList();
+        var named = nameIn(InstanceDirectory.at(home).commandUser());
+        return Stream.of(
+                        usable.stream()
+                                .filter(credential -> credential.secretId().equals(named)),
+                        usable.stream().filter(Credential::canSign),
+                        usable.stream())
+                .flatMap(Function.identity())
                 .findFirst()
-                .orElseThrow(() -> new CredentialException(
-                        "credential file " + file + " has no credential whose id begins with AKID"));
+                .orElseThrow(() -> new CredentialException("credential file " + file
+                        + " has no credential with a readable key; set " + ID + " and " + KEY));
+    }
+
+    private static String nameIn(Path file) {
+        try {
+            return Files.exists(file) ? Files.readString(file).strip() : "";
+        } catch (IOException e) {
+            throw new CredentialException("failed to read the user name from " + file + ": " + e, e);
+        }
     }
 }

@@ -21,13 +21,26 @@ final class SignedFormBuilder {
     private static final String METHOD = SignatureMethod.HMAC_SHA256.parameterValue();
 
     private final CmqClientEndpoint endpoint;
-    private final Credential credential;
+    private final @Nullable Credential credential;
+    private final Map<String, String> common;
     private final HttpSignature signature = new HttpSignature();
     private final InstantSource clock;
     private final AtomicInteger nonce;
     private volatile @Nullable String tenant;
 
-    SignedFormBuilder(CmqClientEndpoint endpoint, Credential credential, InstantSource clock, int firstNonce) {
+    /**
+     * Creates the builder.
+     *
+     * @param credential null if the transport authenticates the calls with a password instead
+     * @param common parameters to add to every call
+     */
+    SignedFormBuilder(
+            CmqClientEndpoint endpoint,
+            @Nullable Credential credential,
+            Map<String, String> common,
+            InstantSource clock,
+            int firstNonce) {
+        this.common = common;
         this.endpoint = endpoint;
         this.credential = credential;
         this.clock = clock;
@@ -41,9 +54,13 @@ final class SignedFormBuilder {
     /** Returns the body of the POST request. */
     byte[] of(String action, Map<String, String> parameters) {
         var all = new HashMap<>(parameters);
+        all.putAll(common);
         all.put("Action", action);
         if (tenant != null) {
             all.putIfAbsent("tenant", tenant);
+        }
+        if (credential == null) {
+            return encoded(all);
         }
         all.put("Nonce", Integer.toString(nonce.incrementAndGet() & Integer.MAX_VALUE));
         all.put("SecretId", credential.secretId());

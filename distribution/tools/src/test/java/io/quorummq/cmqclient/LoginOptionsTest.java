@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cmqclient;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.config.InstanceDirectoryInitializer;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LoginOptionsTest {
+    @Test
+    void newInstanceKeepsItsFirstUserWhereasAnEarlierOnePrefersOneThatCanSign(@TempDir Path directory)
+            throws Exception {
+        var home = InstanceDirectory.at(directory);
+        Files.createDirectories(home.etc());
+        var first = new InitialCredentialProvider(
+                Map.of("QUORUMMQ_SECRET_ID", "admin", "QUORUMMQ_SECRET_KEY", "key"), new SecureRandom());
+        new InstanceDirectoryInitializer(new InstallationDirectory(directory), first).addFirstCredential(home);
+        CredentialFile.open(home.credentials(), System::nanoTime).add(new Credential("AKIDshop", "other"));
+        var options = new LoginOptions(Map.of(), directory, directory);
+
+        assertThat(options.login()).isEqualTo(new ClientLogin("admin", "key"));
+        Files.delete(home.commandUser());
+        assertThat(options.login().user()).isEqualTo("AKIDshop");
+    }
+
+    @Test
+    void externalUserMayHaveAnyPassword() {
+        var environment = Map.of("QUORUMMQ_SECRET_ID", "Zoë Adams", "QUORUMMQ_SECRET_KEY", "two wörds");
+
+        assertThat(new LoginOptions(environment, Path.of("")).login())
+                .isEqualTo(new ClientLogin("Zoë Adams", "two wörds"));
+    }
+}

@@ -104,7 +104,7 @@ record CliRunner(TestNode node, Terminal terminal, ConfirmationPrompt consent, b
         known.put("publish", () -> new PublishCommand(commands, in));
         known.put("quarantine", () -> new QuarantineCommand(commands, consent));
         known.put("topic", () -> new TopicCommand(commands));
-        known.put("subscription", () -> new SubscriptionCommand(commands));
+        known.put("subscription", () -> new SubscriptionCommand(commands, consent));
         known.put("connections", () -> new ConnectionsCommand(commands));
         known.put("tenant", () -> new TenantCommand(commands));
         known.put("credential", () -> new CredentialCommand(new PeerConnector(), random));

@@ -30,6 +30,7 @@ final class ActionMatrix {
                     "DescribeConsumers queueName=QUEUE",
                     "DescribeHistory queueName=QUEUE",
                     "DescribeAddressSettings address=QUEUE",
+                    "DescribeDefaults",
                     "BrowseMessages queueName=QUEUE state=delayed",
                     "ListQueue searchWord=QUEUE",
                     "GetQueueAttributes queueName=QUEUE",

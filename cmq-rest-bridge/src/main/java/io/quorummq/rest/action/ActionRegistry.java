@@ -12,6 +12,7 @@ import io.quorummq.rest.action.management.DescribeAddressSettings;
 import io.quorummq.rest.action.management.DescribeConnections;
 import io.quorummq.rest.action.management.DescribeConsumers;
 import io.quorummq.rest.action.management.DescribeDeadLetters;
+import io.quorummq.rest.action.management.DescribeDefaults;
 import io.quorummq.rest.action.management.DescribeHistory;
 import io.quorummq.rest.action.management.DescribeMoves;
 import io.quorummq.rest.action.management.DescribeOverview;
@@ -145,6 +146,7 @@ public final class ActionRegistry {
                 new DescribeSubscriptions(),
                 new DescribeHistory(),
                 new DescribeAddressSettings(),
+                new DescribeDefaults(),
                 new DescribeOverview(),
                 new DescribeQueues(),
                 new DescribeTopics(),

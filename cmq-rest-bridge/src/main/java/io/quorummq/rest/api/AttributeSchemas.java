@@ -70,6 +70,15 @@ public final class AttributeSchemas {
         return field == null ? name : field.actionName();
     }
 
+    /** Returns the REST name for the CMQ name of a queue's attribute, and any other name unchanged. */
+    public static String restName(String cmqName) {
+        return QUEUE.fields().stream()
+                .filter(field -> field.actionName().equals(cmqName))
+                .map(Field::name)
+                .findFirst()
+                .orElse(cmqName);
+    }
+
     /** Returns the CMQ form of an attribute's value, such as 2 for the {@code filterType} {@code routingKey}. */
     public static String cmqValue(String name, String value) {
         var field = BY_NAME.get(name);

@@ -58,7 +58,7 @@ final class ActionRoutesTest {
             holder of queue q: ListQuarantined ExportQuarantined RetryQuarantined DiscardQuarantined
             holder of connection c: CloseConnection
             holder of queue q: DescribeHistory
-            home: DescribeAddressSettings
+            home: DescribeAddressSettings DescribeDefaults
             holder of move 7: CancelMove DescribeMoves
             all shards: DescribeConnections DescribeDeadLetters DescribeOverview DescribeTopics ListQueue ListTopic
             all shards: cmq:DescribeQueueDetail cmq:DescribeTopicDetail tdmq:DescribeCmqQueues tdmq:DescribeCmqTopics

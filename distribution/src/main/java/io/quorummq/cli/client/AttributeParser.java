@@ -6,6 +6,7 @@ import io.quorummq.rest.api.AttributeSchemas;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,10 +49,14 @@ public record AttributeParser(String of, List<String> names, List<String> lists)
 
     /** The server rejects a value that is still no number, so that the exit code does not depend on the mistake. */
     private static String cmqValue(String name, String value) {
-        if (name.endsWith("Seconds") || OTHER_DURATIONS.contains(name)) {
-            return Units.SECONDS.expand(value);
+        return unitsOf(name).map(units -> units.expand(value)).orElseGet(() -> AttributeSchemas.cmqValue(name, value));
+    }
+
+    static Optional<Units> unitsOf(String cmqName) {
+        if (cmqName.endsWith("Seconds") || OTHER_DURATIONS.contains(cmqName)) {
+            return Optional.of(Units.SECONDS);
         }
-        return SIZES.contains(name) ? Units.BYTES.expand(value) : AttributeSchemas.cmqValue(name, value);
+        return SIZES.contains(cmqName) ? Optional.of(Units.BYTES) : Optional.empty();
     }
 
     private String canonicalName(CommandLine command, String name) {

@@ -1,7 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Map.entry;
+
+import io.quorummq.cli.option.Units;
 import io.quorummq.cli.output.Terminal;
+import io.quorummq.cmqclient.ResponseRow;
+import io.quorummq.core.json.Json;
+import io.quorummq.rest.api.AttributeSchemas;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -17,17 +24,68 @@ public final class AttributePrinter {
     private static final Set<String> TIMES = Set.of("createTime", "lastModifyTime", "nextDelayedTime");
 
     /** The members that CMQ's clients expect, but that are constant or repeat another member. */
-    private static final Set<String> ONLY_FOR_CMQ = Set.of("rewindmsgNum", "createUin", "qps", "Bps");
+    private static final Set<String> ONLY_FOR_CMQ = Set.of("rewindmsgNum", "createUin", "qps", "Bps", "tags");
+
+    /** The names of the members that cannot be set. The others are shown by a name that {@code set} accepts. */
+    private static final Map<String, String> LABELS = Map.ofEntries(
+            entry("queueName", "queue"),
+            entry("topicName", "topic"),
+            entry("queueId", "ID"),
+            entry("topicId", "ID"),
+            entry("msgCount", "messages"),
+            entry("activeMsgNum", "visible messages"),
+            entry("inactiveMsgNum", "leased messages"),
+            entry("delayMsgNum", "delayed messages"),
+            entry("rewindMsgNum", "replayable messages"),
+            entry("halfMsgNum", "half messages"),
+            entry("heldBackMsgNum", "held-back messages"),
+            entry("minMsgTime", "oldest message"),
+            entry("nextDelayedTime", "next delivery"),
+            entry("createTime", "created"),
+            entry("lastModifyTime", "modified"),
+            entry("deadLetterTarget", "dead-letter queue"));
 
     private AttributePrinter() {}
 
-    /** Returns a copy without the members that would mislead a reader. Scripts, which have no terminal, get all. */
-    public static Map<String, Object> shownOn(Terminal terminal, Map<String, Object> members) {
-        var shown = new LinkedHashMap<>(members);
-        if (terminal.isPresent()) {
-            shown.keySet().removeAll(ONLY_FOR_CMQ);
+    /**
+     * Prints a queue or topic. A terminal gets plain names and values with units, and scripts get CMQ's members.
+     *
+     * @param isNone tests whether the named attribute has a numeric value that means "none"
+     */
+    public static void print(
+            Terminal terminal, PrintWriter out, Map<String, Object> members, Predicate<String> isNone) {
+        if (!terminal.isPresent()) {
+            print(out, members, isNone);
+            return;
         }
-        return shown;
+        var facts = new LinkedHashMap<String, Object>();
+        var attributes = new LinkedHashMap<String, Object>();
+        members.forEach((name, value) -> {
+            if (!ONLY_FOR_CMQ.contains(name)) {
+                (LABELS.containsKey(name) ? facts : attributes)
+                        .put(
+                                LABELS.getOrDefault(name, AttributeSchemas.restName(name)),
+                                isNone.test(name) ? "none" : plainValue(name, value));
+            }
+        });
+        print(out, facts, name -> false);
+        out.println();
+        print(out, attributes, name -> false);
+    }
+
+    private static Object plainValue(String name, Object value) {
+        if (name.equals("deadLetterPolicy") && value instanceof String json) {
+            var policy = new ResponseRow(Json.parse(json.getBytes(UTF_8)));
+            return policy.members().containsKey("maxTimeToLive")
+                    ? "at the age of " + Units.SECONDS.format(policy.number("maxTimeToLive"))
+                    : "after " + policy.number("maxReceiveCount") + " deliveries";
+        }
+        if (!(value instanceof Number number)) {
+            return value;
+        }
+        return AttributeParser.unitsOf(name)
+                .<Object>map(units -> units.format(number.longValue()))
+                .orElseGet(() -> name.equals("minMsgTime") ? time(number) : displayValue(name, value));
     }
 
     /**
@@ -48,6 +106,10 @@ public final class AttributePrinter {
         if (!TIMES.contains(name) || !(value instanceof Number seconds)) {
             return value;
         }
+        return time(seconds);
+    }
+
+    private static Object time(Number seconds) {
         return seconds.longValue() == 0 ? "none" : Instant.ofEpochSecond(seconds.longValue());
     }
 }

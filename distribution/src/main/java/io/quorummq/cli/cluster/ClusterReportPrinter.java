@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.cli.output.TextTable;
+import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
@@ -23,10 +25,14 @@ final class ClusterReportPrinter {
 
     private ClusterReportPrinter() {}
 
-    static void print(ClusterStatus status, PrintWriter out) {
+    /** Prints the status. A terminal gets the feature level only while an upgrade is in progress. */
+    static void print(ClusterStatus status, Terminal terminal, PrintWriter out) {
         out.println("cluster " + status.cluster());
-        out.println(level(status.levels()));
-        out.println("going back: " + downgradeStatus(status));
+        var levels = status.levels();
+        if (!terminal.isPresent() || !levels.heldBackBy().isEmpty() || levels.inForce() != ReplicatedFeatureLevel.OWN) {
+            out.println(level(levels));
+            out.println("going back: " + downgradeStatus(status));
+        }
         for (var shard : status.shards()) {
             out.println(heading(shard));
             var rows = new ArrayList<List<String>>();

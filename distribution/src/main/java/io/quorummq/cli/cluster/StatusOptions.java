@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.cli.client.ClusterOptions;
 import io.quorummq.cli.client.RestClient;
 import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.ClusterException;
@@ -48,7 +49,7 @@ final class StatusOptions {
         if (isJson) {
             out.println(new String(Json.bytes(overview.members()), UTF_8));
         } else {
-            ClusterReportPrinter.print(status, out);
+            ClusterReportPrinter.print(status, Terminal.ofThisProcess(), out);
             Optional.ofNullable(overview.placement())
                     .ifPresent(placement -> new PlacementPrinter(placement, out).printSummary());
         }

@@ -3,6 +3,7 @@ package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.ClientUrlFormatter;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.credential.Credential;
@@ -96,11 +97,15 @@ final class StartupBanner {
         }
         out.println("  secretId   " + credential.secretId());
         out.println("  secretKey  " + (credential.equals(made) ? credential.secretKey() : "in " + home.credentials()));
-        if (credential.canSign()) {
+        var endpoint = node.cmqEndpoints().get(0);
+        // Scripts may run the signed request, which needs no key.
+        if (credential.canSign() && !Terminal.ofThisProcess().isPresent()) {
             out.println("Try this request (valid for two hours):");
-            out.println("  curl '" + signedListQueue(node.cmqEndpoints().get(0), credential) + "'");
+            out.println("  curl '" + signedListQueue(endpoint, credential) + "'");
         } else {
-            out.println("This credential cannot sign HTTP requests: the ID must begin with AKID.");
+            out.println("Try this request, with the secretKey as password:");
+            out.println("  curl -u " + credential.secretId() + " " + ClientUrlFormatter.of(endpoint) + RestApi.ROOT
+                    + "/queues");
         }
     }
 

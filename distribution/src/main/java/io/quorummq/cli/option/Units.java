@@ -28,6 +28,15 @@ public enum Units {
         return factor == null ? text : Long.toString(Long.parseLong(amount.group(1)) * factor);
     }
 
+    /** Formats a number with the largest unit that divides it, so that {@link #expand} returns the same number. */
+    public String format(long number) {
+        var unit = factors.entrySet().stream()
+                .filter(factor -> factor.getValue() == 1 || (number != 0 && number % factor.getValue() == 0))
+                .max(Map.Entry.comparingByValue())
+                .orElseThrow();
+        return number / unit.getValue() + (this == BYTES ? unit.getKey().toUpperCase(Locale.ROOT) : unit.getKey());
+    }
+
     /** Parses the value of an option whose plain numbers are seconds. */
     public static final class SecondsConverter implements ITypeConverter<Long> {
         @Override

@@ -3,6 +3,7 @@ package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.AttributePrinter;
 import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.client.DeletionConfirmation;
 import io.quorummq.cli.client.ListOptions;
 import io.quorummq.cli.option.NonBlankConverter;
 import io.quorummq.cli.option.PointInTime;
@@ -33,9 +34,9 @@ import picocli.CommandLine.Spec;
         description = "List and change queues of a running node; browse, move and purge their messages.")
 public final class QueueCommand implements Runnable {
     private static final String ATTRIBUTES =
-            "Attributes by their CMQ names, case-insensitive: maxMsgHeapNum, pollingWaitSeconds,"
-                    + " visibilityTimeout, maxMsgSize, msgRetentionSeconds, rewindSeconds, trace,"
-                    + " orderedGroups, ackTimeoutSeconds, deadLetterPolicy; values may have units, as in 7d or 1MB, and the value none removes an attribute";
+            "Attributes: retentionSeconds, maxMessages, maxMessageBytes, visibilityTimeout, waitSeconds, rewindSeconds, trace,"
+                    + " orderedGroups, ackTimeoutSeconds, deadLetterPolicy, or their CMQ names; values may have units, as in 7d"
+                    + " or 1MB, and the value none removes an attribute";
 
     @Mixin
     private CmqCommandSupport commands;
@@ -106,9 +107,9 @@ public final class QueueCommand implements Runnable {
                 balance.ifPresent(found -> members.put("balance", found.members()));
                 JsonPrinter.print(out, members);
             } else {
-                var members = AttributePrinter.shownOn(commands.terminal(), description.members());
+                var members = new LinkedHashMap<>(description.members());
                 members.remove("unlimited");
-                AttributePrinter.print(out, members, description::isUnlimited);
+                AttributePrinter.print(commands.terminal(), out, members, description::isUnlimited);
                 description
                         .nextDelayed()
                         .ifPresent(due -> out.println("next delayed message " + commands.until(due) + ", at " + due));
@@ -138,7 +139,7 @@ public final class QueueCommand implements Runnable {
             description = "Create a queue and print its ID.",
             footerHeading = "%n",
             footer =
-                    "Unless the instance has other defaults, the queue deletes messages after four days and rejects bodies above 64 KB. Add msgRetentionSeconds=none and maxMsgSize=none to remove these limits.")
+                    "Unless the instance has other defaults, the queue deletes messages after four days and rejects bodies above 64 KB. Add retentionSeconds=none and maxMessageBytes=none to remove these limits.")
     int create(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
@@ -158,8 +159,8 @@ public final class QueueCommand implements Runnable {
                     List<String> attributes,
             @Option(
                             names = "--no-limits",
-                            description = "Remove the limits maxMsgHeapNum, maxMsgSize and"
-                                    + " msgRetentionSeconds, except those given a value")
+                            description = "Remove the limits maxMessages, maxMessageBytes and"
+                                    + " retentionSeconds, except those given a value")
                     boolean noLimits,
             @Option(
                             names = "--yes",
@@ -180,8 +181,13 @@ public final class QueueCommand implements Runnable {
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a queue and its messages.")
-    int delete(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
-        return commands.run(spec, (client, out) -> new NamedQueueClient(client, queue).delete());
+    int delete(
+            @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Mixin DeletionConfirmation confirmation) {
+        return commands.run(spec, (client, out) -> {
+            confirmation.require(client, commands.terminal(), consent, "the queue " + queue + " and its messages");
+            new NamedQueueClient(client, queue).delete();
+        });
     }
 
     @Command(
@@ -204,8 +210,13 @@ public final class QueueCommand implements Runnable {
     }
 
     @Command(name = "clear", mixinStandardHelpOptions = true, description = "Delete a queue's messages.")
-    int clear(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
-        return commands.run(spec, (client, out) -> new NamedQueueClient(client, queue).clear());
+    int clear(
+            @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Mixin DeletionConfirmation confirmation) {
+        return commands.run(spec, (client, out) -> {
+            confirmation.require(client, commands.terminal(), consent, "all messages of " + queue);
+            new NamedQueueClient(client, queue).clear();
+        });
     }
 
     @Command(

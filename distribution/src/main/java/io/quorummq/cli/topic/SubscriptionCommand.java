@@ -4,6 +4,8 @@ package io.quorummq.cli.topic;
 import io.quorummq.cli.client.AttributeParser;
 import io.quorummq.cli.client.AttributePrinter;
 import io.quorummq.cli.client.CmqCommandSupport;
+import io.quorummq.cli.client.DeletionConfirmation;
+import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cmqclient.PagedListAction;
 import io.quorummq.cmqclient.ResponseRow;
@@ -58,8 +60,15 @@ public final class SubscriptionCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
+    private final ConfirmationPrompt consent;
+
     /** Creates the command with the options that all its subcommands share. */
     public SubscriptionCommand(CmqCommandSupport commands) {
+        this(commands, ConfirmationPrompt.ofTerminal());
+    }
+
+    public SubscriptionCommand(CmqCommandSupport commands, ConfirmationPrompt consent) {
+        this.consent = consent;
         this.commands = commands;
     }
 
@@ -212,11 +221,16 @@ public final class SubscriptionCommand implements Runnable {
     int delete(
             @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
             @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
-                    String subscription) {
-        return commands.run(
-                spec,
-                (client, out) -> client.call("Unsubscribe", nameParameters(topic, subscription))
-                        .join());
+                    String subscription,
+            @Mixin DeletionConfirmation confirmation) {
+        return commands.run(spec, (client, out) -> {
+            confirmation.require(
+                    client,
+                    commands.terminal(),
+                    consent,
+                    "the subscription " + subscription + " and its pending messages");
+            client.callAndWait("Unsubscribe", nameParameters(topic, subscription));
+        });
     }
 
     private static Map<String, String> nameParameters(String topic, String subscription) {

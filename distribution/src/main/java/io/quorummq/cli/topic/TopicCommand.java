@@ -77,7 +77,7 @@ public final class TopicCommand implements Runnable {
             if (json) {
                 JsonPrinter.print(out, members);
             } else {
-                AttributePrinter.print(out, AttributePrinter.shownOn(commands.terminal(), members), name -> false);
+                AttributePrinter.print(commands.terminal(), out, members, name -> false);
             }
         });
     }

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(30)
 class CmqCommandSupportTest {
@@ -237,11 +238,25 @@ class CmqCommandSupportTest {
         try (var server = FakeCmqServer.answering(OK + ",\"rewindMsgNum\":1,\"rewindmsgNum\":1,\"qps\":5000}")) {
             isTerminal = true;
             run(server, ENVIRONMENT, "", "queue", "show", "orders");
-            assertThat(out.toString().lines()).containsExactly("rewindMsgNum         1");
+            assertThat(out.toString().lines()).containsExactly("replayable messages  1", "");
 
             isTerminal = false;
             run(server, ENVIRONMENT, "", "queue", "show", "orders");
             assertThat(out.toString()).contains("rewindmsgNum", "qps");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OK + ",\"confirmDeletions\":0}", "{\"code\":4000,\"message\":\"(10430)no such action\"}"})
+    void upgradedOrOlderClusterDeletesWithoutAQuestion(String defaults) {
+        try (var server =
+                new FakeCmqServer(call -> "DescribeDefaults".equals(call.get("Action")) ? defaults : OK + "}")) {
+            isTerminal = true;
+            consent = Optional.of(false);
+
+            assertThat(run(server, ENVIRONMENT, "", "queue", "delete", "orders"))
+                    .isZero();
+            assertThat(asked).isEmpty();
         }
     }
 

@@ -11,11 +11,11 @@ COPY LICENSE NOTICE /opt/quorummq/
 COPY licenses/. /opt/quorummq/licenses/
 RUN groupadd --gid 10001 quorummq \
     && useradd --uid 10001 --gid 10001 --home-dir /var/lib/quorummq --shell /usr/sbin/nologin quorummq \
-    && install -d -o quorummq -g quorummq -m 770 /var/lib/quorummq \
+    && install -d -o quorummq -g quorummq -m 1777 /var/lib/quorummq \
     && ln -s /opt/quorummq/bin/quorummq /usr/local/bin/quorummq \
     && quorummq class-archive
 
-# The instance is in a subdirectory of the volume, whose root may have another owner and contain lost+found.
+# The instance is in a private subdirectory of the volume, which any user ID can create and which has no lost+found.
 ENV QUORUMMQ_HOME=/var/lib/quorummq/node \
     QUORUMMQ_HOST=0.0.0.0 \
     QUORUMMQ_ADMIN_HOST=0.0.0.0 \

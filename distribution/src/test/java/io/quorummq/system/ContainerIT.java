@@ -5,26 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.testing.LongGroup;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the Dockerfile and the Kubernetes manifests of the tarball, as far as that is possible without Docker and
- * Kubernetes.
- */
+/** Runs the image as the README and the manual say, and as the plain Kubernetes manifests would. */
 @LongGroup.Packages
 final class ContainerIT {
     private static final String READY = "readinessProbe";
+    private static final String HEALTH_CHECK = "/opt/quorummq/bin/health-check";
+    private static final String PORTS = " -p 127.0.0.1:8080:8080 -p 127.0.0.1:9090:9090 ";
+    private static final Pattern COMMANDS = Pattern.compile("```sh\n(docker .*?)\n```", Pattern.DOTALL);
 
     @AutoClose
     private static Sandbox machine;
-
-    private static SimulatedContainerImage image;
 
     private SimulatedStatefulSet pods;
 
@@ -32,36 +33,111 @@ final class ContainerIT {
     static void buildImage(@TempDir Path scratch) throws Exception {
         machine = Sandbox.boot(scratch);
         machine.unpackTarball();
-        image = SimulatedContainerImage.build(machine);
+        ContainerImage.build(machine);
+    }
+
+    @AfterEach
+    void removeContainers() throws Exception {
+        machine.run("docker rm --all --force --time 0; docker volume rm --all");
     }
 
     @Test
-    void standaloneContainerIsHealthyAndUsesCredentialFromEnvironment() throws Exception {
-        var credential = "QUORUMMQ_SECRET_ID=AKIDalone QUORUMMQ_SECRET_KEY=not-for-the-log ";
-        var healthCheck = image.commandInContainer(image.healthCheck());
+    void readmeLeadsToARestrictedUserAndALeaderKillWithoutLoss() throws Exception {
+        var steps = commandsOf("../README.md");
+        assertThat(steps).hasSize(3);
 
-        var process =
-                machine.run(image.commandInContainer(credential + image.entryPoint()) + " >/run/log 2>&1 & echo $!");
+        var key = machine.run("{ " + steps.get(0) + "; } >/dev/null; echo $QUORUMMQ_SECRET_KEY");
+        awaitHealthy();
+        assertThat(machine.run(steps.get(1))).contains("\"body\":\"hello\"");
+        assertThat(logInToConsole("admin", key, "127.0.0.1:9090")).isEqualTo("200");
+        assertThat(logInToConsole("admin", key, "rebound.example:9090")).isEqualTo("403");
+        assertThat(statusOf("http://127.0.0.1:8080/api/v1/queues")).isEqualTo("401");
+        assertThat(machine.attempt("docker exec quorummq quorummq check --production")
+                        .out())
+                .contains("QUORUMMQ_TRIAL is true");
 
-        machine.eventually(healthCheck, "/run/log");
-        machine.run(image.commandInContainer(credential + "quorummq queue create orders"));
-        assertThat(machine.run("stat -c %U /proc/" + process)).isEqualTo("quorummq");
-        assertThat(machine.run("cat /run/log")).contains("ready in").doesNotContain("not-for-the-log", "Signature=");
-        machine.run("kill " + process);
-        machine.eventually("! " + healthCheck, "/run/log");
+        // A send that is repeated after the failover can be stored twice, for which bench exits with 1.
+        assertThat(machine.run(steps.get(2) + " || true")).containsPattern("[1-9][0-9,]{3,} confirmed, 0 missing");
+        assertThat(machine.run("docker compose ps --services --status running").lines())
+                .hasSize(2);
+
+        machine.run("docker compose down; docker compose up -d --wait");
+        assertThat(machine.run("docker compose exec -T n1 quorummq queue list")).contains("quorummq-bench");
+        machine.run("docker compose down -v -t 0");
+    }
+
+    @Test
+    void trialOfTheManualEndsWithTheVariableAndKeepsItsMessages() throws Exception {
+        var steps = commandsOf("../docs/deployment/containers.md");
+        machine.run(steps.get(0));
+        awaitHealthy();
+        machine.run(steps.get(1) + "; docker exec quorummq quorummq send orders kept; docker stop quorummq");
+        assertThat(machine.run("docker inspect -f '{{.State.ExitCode}}' quorummq; docker rm quorummq"))
+                .startsWith("0\n");
+
+        machine.run("docker run -d --name quorummq -v quorummq:/var/lib/quorummq" + PORTS + ContainerImage.NAME);
+        awaitHealthy();
+
+        assertThat(machine.run("docker exec quorummq quorummq receive orders")).isEqualTo("kept");
+        assertThat(statusOf("http://127.0.0.1:8080/api/v1/queues")).isEqualTo("403");
+        assertThat(statusOf("http://127.0.0.1:9090/console/")).isEqualTo("403");
+    }
+
+    @Test
+    void anyUserRunsOnAReadOnlyRootWithinAMemoryLimit() throws Exception {
+        // Podman would give a named volume to the user, whereas Docker copies the permissions of the image's directory.
+        var mode = machine.run("docker run --rm --entrypoint stat " + ContainerImage.NAME + " -c %a /var/lib/quorummq");
+        machine.run("install -d -o 10001 -g 10001 -m " + mode + " /run/volume");
+        var credential = "QUORUMMQ_SECRET_ID=admin QUORUMMQ_SECRET_KEY=not-for-the-log ";
+        machine.run(credential + "docker run -d --name quorummq --user 1000650000:0 --read-only --memory 512m"
+                + " -e QUORUMMQ_SECRET_ID -e QUORUMMQ_SECRET_KEY -v /run/volume:/var/lib/quorummq" + PORTS
+                + ContainerImage.NAME);
+        awaitHealthy();
+
+        machine.run(
+                "docker exec quorummq quorummq queue create orders; docker exec quorummq quorummq send orders hello");
+        assertThat(machine.run("docker exec quorummq quorummq receive orders")).isEqualTo("hello");
+        assertThat(machine.run("docker logs quorummq 2>&1"))
+                .contains("ready in")
+                .doesNotContain("not-for-the-log", "Signature=");
+        var address = machine.run("docker inspect -f '{{.NetworkSettings.IPAddress}}' quorummq");
+        assertThat(machine.attempt(credential + "bin/quorummq queue list --endpoint " + address + ":8080")
+                        .err())
+                .contains("Without TLS");
     }
 
     @Test
     void podOutsideMembershipDoesNotStartAsSeparateBroker() throws Exception {
-        var outcome = machine.attempt(image.commandInContainer("QUORUMMQ_NODE=quorummq-3 " + image.entryPoint()));
+        var outcome = machine.attempt("docker run -e QUORUMMQ_NODE=quorummq-3 " + ContainerImage.NAME);
 
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("QUORUMMQ_NODE is quorummq-3");
     }
 
+    private static List<String> commandsOf(String page) throws Exception {
+        return COMMANDS.matcher(Files.readString(Path.of(page)))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    private static void awaitHealthy() {
+        machine.eventually("docker healthcheck run quorummq || { docker logs quorummq; false; }", "/run/podman.log");
+    }
+
+    private static String logInToConsole(String user, String key, String host) throws Exception {
+        return statusOf(
+                "-H 'Host: %s' -H 'Origin: http://%<s' -d user=%s -d key=%s http://127.0.0.1:9090/console/api/LogIn"
+                        .formatted(host, user, key));
+    }
+
+    private static String statusOf(String request) throws Exception {
+        return machine.run("curl -s -o /dev/null -w '%{http_code}' " + request);
+    }
+
     @Test
     void podsFormClusterThatSurvivesNewAddressesAndLostVolume() throws Exception {
-        pods = new SimulatedStatefulSet(machine, image, "shop");
+        pods = new SimulatedStatefulSet(machine, "shop");
         machine.run("kubernetes/make-secrets secrets shop");
         pods.applySecret(machine.run("cat secrets/nodes.yaml"));
         pods.applySecret(machine.run("cat secrets/bootstrap.yaml"));
@@ -97,7 +173,7 @@ final class ContainerIT {
                     .until(() -> pods.log(pod), log -> log.contains("waiting for quorummq-"));
             pods.awaitProbe(pod, "livenessProbe");
             assertThat(machine.attempt(pods.probe(pod, READY)).isSuccess()).isFalse();
-            assertThat(machine.attempt(pods.exec(pod, image.healthCheck())).isSuccess())
+            assertThat(machine.attempt(pods.exec(pod, HEALTH_CHECK)).isSuccess())
                     .isFalse();
         }
 

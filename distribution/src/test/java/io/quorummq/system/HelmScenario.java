@@ -22,7 +22,6 @@ final class HelmScenario {
     private static final String JOB_LOGS = "/run/pods/*-rollout-*/log";
 
     private final Sandbox machine;
-    private final SimulatedContainerImage image;
     private final LocalKubernetes kubernetes;
     private final SimulatedKubelet kubelet;
     private String service = "quorummq";
@@ -31,9 +30,9 @@ final class HelmScenario {
     HelmScenario(Sandbox machine) throws Exception {
         this.machine = machine;
         machine.unpackTarball();
-        image = SimulatedContainerImage.build(machine);
+        ContainerImage.build(machine);
         kubernetes = LocalKubernetes.start(machine);
-        kubelet = new SimulatedKubelet(kubernetes, image);
+        kubelet = new SimulatedKubelet(kubernetes);
     }
 
     /** Uses TLS, zones, logins, a plugin, backups and several shards. */
@@ -248,8 +247,7 @@ final class HelmScenario {
     }
 
     private String exec(String pod, String command) {
-        return "nsenter --target $(cat /run/pods/" + pod + "/pid) --mount --net --uts "
-                + image.commandInContainer(command);
+        return ContainerImage.exec(pod, command);
     }
 
     private String secret(String name, String key) throws Exception {

@@ -16,7 +16,6 @@ import java.util.Set;
  */
 final class SimulatedKubelet {
     private final LocalKubernetes kubernetes;
-    private final SimulatedContainerImage image;
     private final Map<String, SimulatedPod> podsByUid = new HashMap<>();
     private final Map<String, String> reportedByUid = new HashMap<>();
     private final Set<SimulatedPod> stopping = new HashSet<>();
@@ -27,10 +26,8 @@ final class SimulatedKubelet {
     /** A running node that was told to stop, and the other nodes that were not ready at that moment. */
     record Stop(String pod, List<String> unavailable) {}
 
-    SimulatedKubelet(LocalKubernetes kubernetes, SimulatedContainerImage image) throws Exception {
+    SimulatedKubelet(LocalKubernetes kubernetes) {
         this.kubernetes = kubernetes;
-        this.image = image;
-        kubernetes.machine().copyResource("run-pod", "/usr/local/bin");
     }
 
     /** Starts, probes and stops the scheduled pods, reports their status, and publishes the names of the Services. */
@@ -44,7 +41,7 @@ final class SimulatedKubelet {
     }
 
     private void sync(String uid, YamlValue object) throws Exception {
-        var pod = podsByUid.computeIfAbsent(uid, unused -> new SimulatedPod(kubernetes, image, object));
+        var pod = podsByUid.computeIfAbsent(uid, unused -> new SimulatedPod(kubernetes, object));
         var path = NAMESPACE + "/pods/" + pod.name();
         pod.observe();
         if (object.text("metadata.deletionTimestamp").isEmpty()) {

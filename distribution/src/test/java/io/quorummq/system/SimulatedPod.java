@@ -11,13 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the one container of a pod as a process in a sandbox, with the pod's environment, volumes and probes. */
+/** Runs the one container of a pod in a sandbox, with the pod's environment, volumes and probes. */
 final class SimulatedPod {
     private static final Duration RESTART_DELAY = Duration.ofSeconds(5);
 
     private final LocalKubernetes kubernetes;
     private final Sandbox machine;
-    private final SimulatedContainerImage image;
     private final YamlValue pod;
     private final YamlValue container;
     private final String directory;
@@ -28,10 +27,9 @@ final class SimulatedPod {
     private boolean isReady;
     private boolean isSucceeded;
 
-    SimulatedPod(LocalKubernetes kubernetes, SimulatedContainerImage image, YamlValue pod) {
+    SimulatedPod(LocalKubernetes kubernetes, YamlValue pod) {
         this.kubernetes = kubernetes;
         this.machine = kubernetes.machine();
-        this.image = image;
         this.pod = pod;
         container = pod.list("spec.containers").get(0);
         directory = "/run/pods/" + name();
@@ -60,15 +58,15 @@ final class SimulatedPod {
         machine.run(writeHosts(hosts));
         machine.write(directory + "/mounts", updateVolumes());
         var environment = new StringBuilder(
-                "KUBERNETES_SERVICE_HOST=" + LocalKubernetes.NETWORK + "1 KUBERNETES_SERVICE_PORT=6443 ");
+                "-e KUBERNETES_SERVICE_HOST=" + LocalKubernetes.NETWORK + "1 -e KUBERNETES_SERVICE_PORT=6443 ");
         for (var variable : container.list("env")) {
             var field = variable.text("valueFrom.fieldRef.fieldPath");
-            environment.append("%s='%s' "
+            environment.append("-e %s='%s' "
                     .formatted(variable.text("name"), field.isEmpty() ? variable.text("value") : pod.text(field)));
         }
+        environment.append("--entrypoint '' " + ContainerImage.NAME);
         container.list("command").forEach(word -> environment.append(" '" + word.value() + "'"));
-        machine.write(directory + "/command", "exec " + image.commandInContainer(environment.toString()));
-        machine.run("run-pod %s %d; until [ -s %s/pid ]; do sleep 0.01; done".formatted(name(), number, directory));
+        machine.run("run-pod %s %d %s".formatted(name(), number, environment));
         isRunning = true;
     }
 
@@ -143,7 +141,7 @@ final class SimulatedPod {
         if (!isRunning) {
             return;
         }
-        var exitCode = machine.run("cd %s; [ ! -s exit-code ] || { cat exit-code; rm pid; }".formatted(directory));
+        var exitCode = machine.run("cd %s; [ ! -s exit-code ] || { cat exit-code; rm -f pid; }".formatted(directory));
         if (!exitCode.isEmpty()) {
             machine.attempt("ip link delete pod" + address.substring(LocalKubernetes.NETWORK.length()));
             isRunning = false;

@@ -17,7 +17,6 @@ final class SimulatedStatefulSet {
     private static final String NETWORK = "192.0.2.";
 
     private final Sandbox machine;
-    private final SimulatedContainerImage image;
     private final String namespace;
     private final List<YamlValue> manifests;
     private final YamlValue set;
@@ -28,15 +27,13 @@ final class SimulatedStatefulSet {
     private final Map<String, String> published = new HashMap<>();
     private int lastAddress = 1;
 
-    SimulatedStatefulSet(Sandbox machine, SimulatedContainerImage image, String namespace) throws Exception {
+    SimulatedStatefulSet(Sandbox machine, String namespace) throws Exception {
         this.machine = machine;
-        this.image = image;
         this.namespace = namespace;
         manifests = YamlValue.documents(machine.run("cat kubernetes/quorummq.yaml"));
         set = manifest("StatefulSet", "quorummq");
         spec = set.at("spec.template.spec");
         container = spec.list("containers").get(0);
-        machine.copyResource("run-pod", "/usr/local/bin");
         machine.run("ip link add pods address 02:00:00:00:00:01 type bridge; ip link set pods up");
         machine.run("ip address add " + NETWORK + "1/24 dev pods");
     }
@@ -96,13 +93,12 @@ final class SimulatedStatefulSet {
         }
         machine.write(file(pod, "mounts"), mounts.toString());
         // Use a longer election timeout, because a build machine stalls for longer than a production machine.
-        var environment = new StringBuilder("QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS=1500 ");
+        var environment = new StringBuilder("-e QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS=1500 ");
         for (var variable : container.list("env")) {
             var isName = variable.text("valueFrom.fieldRef.fieldPath").equals("metadata.name");
-            environment.append("%s='%s' ".formatted(variable.text("name"), isName ? pod : variable.text("value")));
+            environment.append("-e %s='%s' ".formatted(variable.text("name"), isName ? pod : variable.text("value")));
         }
-        machine.write(file(pod, "command"), "exec " + image.commandInContainer(environment + image.entryPoint()));
-        machine.run("run-pod " + pod + " " + lastAddress);
+        machine.run("run-pod " + pod + " " + lastAddress + " " + environment + ContainerImage.NAME);
     }
 
     private String volume(String pod, String name) throws Exception {
@@ -164,8 +160,7 @@ final class SimulatedStatefulSet {
 
     /** Returns the command line that is equivalent to {@code kubectl exec}. */
     String exec(String pod, String command) {
-        return "nsenter --target $(cat " + file(pod, "pid") + ") --mount --net --uts "
-                + image.commandInContainer(command);
+        return ContainerImage.exec(pod, command);
     }
 
     int stop(String pod) throws Exception {

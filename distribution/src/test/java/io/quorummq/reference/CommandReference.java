@@ -29,16 +29,35 @@ final class CommandReference {
             new OptionGroup("Selection options", Set.of("SelectionOptions")),
             new OptionGroup("Move options", Set.of("MoveOptions")));
 
+    /** An argument is described once if at least this many commands describe it alike. */
+    private static final int COMMON_USES_MIN = 3;
+
+    private static final String COMMON_LINK = "[common arguments](#common-arguments)";
+
     private final List<CommandSpec> commands;
+    /** The common arguments by their labels. */
+    private final Map<String, ArgSpec> common = new TreeMap<>();
 
     CommandReference(CommandLine root) {
         commands = descendants(root.getCommandSpec()).toList();
+        commands.stream()
+                .flatMap(command -> arguments(command).stream())
+                .collect(Collectors.groupingBy(
+                        argument -> label(argument) + " " + description(argument), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .filter(uses -> uses.size() >= COMMON_USES_MIN)
+                .sorted(Comparator.comparingInt(uses -> -uses.size()))
+                .forEach(uses -> common.putIfAbsent(label(uses.get(0)), uses.get(0)));
     }
 
     Map<String, String> sections() {
         return Map.of(
-                "shared-options", GROUPS.stream().map(this::render).collect(Collectors.joining("\n")),
-                "commands", commands.stream().map(this::render).collect(Collectors.joining("\n")));
+                "shared-options",
+                GROUPS.stream().map(this::render).collect(Collectors.joining("\n")) + "\n### Common arguments\n\n"
+                        + table(List.copyOf(common.values())),
+                "commands",
+                commands.stream().map(this::render).collect(Collectors.joining("\n")));
     }
 
     private static Stream<CommandSpec> descendants(CommandSpec parent) {
@@ -62,16 +81,31 @@ final class CommandReference {
         if (!command.subcommands().isEmpty() && !(command.userObject() instanceof Callable)) {
             return heading + description + "\n";
         }
-        var groups = GROUPS.stream()
+        var own = arguments(command).stream()
+                .filter(argument -> !isCommon(argument))
+                .toList();
+        return heading + description + "\n\n" + synopsis(command) + "\n" + (own.isEmpty() ? "" : "\n" + table(own));
+    }
+
+    private List<OptionGroup> groups(CommandSpec command) {
+        return GROUPS.stream()
                 .filter(group ->
                         group.optionsOf(command).size() == allOptions(group).size())
                 .toList();
-        var own = new ArrayList<ArgSpec>(command.positionalParameters());
-        own.addAll(options(command));
-        groups.forEach(group -> own.removeAll(group.optionsOf(command)));
-        own.removeIf(ArgSpec::hidden);
-        return heading + description + "\n\n" + synopsis(command, own, groups) + "\n"
-                + (own.isEmpty() ? "" : "\n" + table(own));
+    }
+
+    /** Returns the arguments of a command that are not in one of its groups. */
+    private List<ArgSpec> arguments(CommandSpec command) {
+        var arguments = new ArrayList<ArgSpec>(command.positionalParameters());
+        arguments.addAll(options(command));
+        groups(command).forEach(group -> arguments.removeAll(group.optionsOf(command)));
+        arguments.removeIf(ArgSpec::hidden);
+        return arguments;
+    }
+
+    private boolean isCommon(ArgSpec argument) {
+        var shared = common.get(label(argument));
+        return shared != null && description(shared).equals(description(argument));
     }
 
     private List<OptionSpec> allOptions(OptionGroup group) {
@@ -89,20 +123,26 @@ final class CommandReference {
                 .toList();
     }
 
-    private static String synopsis(CommandSpec command, List<ArgSpec> own, List<OptionGroup> groups) {
+    private String synopsis(CommandSpec command) {
         var words = new ArrayList<>(List.of(command.qualifiedName()));
-        for (var argument : own) {
+        var links =
+                new ArrayList<>(groups(command).stream().map(OptionGroup::link).toList());
+        var hasOtherOptions = false;
+        for (var argument : arguments(command)) {
             var isRequired = argument.required() && argument.group() == null;
-            if (isRequired || argument.isPositional()) {
+            if (isRequired || argument.isPositional() || isCommon(argument)) {
                 words.add(isRequired ? label(argument) : "[" + label(argument) + "]");
+            } else {
+                hasOtherOptions = true;
             }
         }
-        if (own.stream()
-                .anyMatch(argument -> argument.isOption() && (!argument.required() || argument.group() != null))) {
+        if (hasOtherOptions) {
             words.add("[OPTIONS]");
         }
-        var links = groups.stream().map(OptionGroup::link).collect(Collectors.joining(", "));
-        return Markdown.code(String.join(" ", words)) + (links.isEmpty() ? "" : " with " + links);
+        if (arguments(command).stream().anyMatch(argument -> argument.isOption() && isCommon(argument))) {
+            links.add(COMMON_LINK);
+        }
+        return Markdown.code(String.join(" ", words)) + (links.isEmpty() ? "" : " with " + String.join(", ", links));
     }
 
     private static String table(List<? extends ArgSpec> arguments) {

@@ -16,11 +16,15 @@ theme:
   # Web fonts would be loaded from another host.
   font: false
   features: [content.code.copy, navigation.prune, search.highlight]
+extra_css: [tables.css]
 
 plugins:
   - search:
       # Also split at punctuation, so that a search finds a name in `queue.orders` or `trace=1`.
       separator: '[\s\-,.:=/()\[\]<>"]+'
+      # By default, one word in a title outweighs a section that has all words of a key such as `min-disk-free`.
+      fields:
+        title: {boost: 2.0}
 
 markdown_extensions:
   - pymdownx.escapeall

@@ -14,6 +14,7 @@ from mkdocs.structure.files import File, Files, InclusionLevel
 
 ROOT = Path(__file__).resolve().parent.parent
 INDEX = "docs/README.md"
+UNBROKEN_NAMES = ".md-typeset td:first-child code { word-break: normal }"
 IMAGES = (".png", ".svg")
 RELATIVE_LINK = re.compile(r"]\((?![a-z]+:|/)([^)#\s]+)")
 INDEX_ENTRY = re.compile(r"\[([^]]+)]\(([^)#:]+)\)")
@@ -63,6 +64,7 @@ def nav_entries(text, path):
 
 def on_files(files, config):
     site = Files([file for file in files if file.src_dir != config.docs_dir])
+    site.append(File.generated(config, "tables.css", content=UNBROKEN_NAMES))
     pages = [page.relative_to(ROOT) for page in Path(config.docs_dir).rglob("*.md")]
     pending = ["README.md", *(page.as_posix() for page in pages if not {"node_modules", "target"} & set(page.parts))]
     while pending:

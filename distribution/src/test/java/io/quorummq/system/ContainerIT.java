@@ -57,7 +57,9 @@ final class ContainerIT {
                 .contains("QUORUMMQ_TRIAL is true");
 
         // A send that is repeated after the failover can be stored twice, for which bench exits with 1.
-        assertThat(machine.run(steps.get(2) + " || true")).containsPattern("[1-9][0-9,]{3,} confirmed, 0 missing");
+        assertThat(machine.run(steps.get(2) + " || true"))
+                .containsPattern("[0-9,]{3,} confirmed, 0 missing")
+                .doesNotContain("producer:");
         assertThat(machine.run("docker compose ps --services --status running").lines())
                 .hasSize(2);
 

@@ -27,14 +27,14 @@ final class RequestAuthenticator {
     private final Credentials credentials;
     private final InstantSource clock;
     private final long windowSeconds;
-    private final RejectionLog refusals;
-    private final SignatureDiagnostics mistake = new SignatureDiagnostics(signatures);
+    private final RejectionLog rejections;
+    private final SignatureDiagnostics diagnostics = new SignatureDiagnostics(signatures);
 
     RequestAuthenticator(Credentials credentials, InstantSource clock, Duration window) {
         this.credentials = credentials;
         this.clock = clock;
         this.windowSeconds = window.toSeconds();
-        this.refusals = new RejectionLog("Request", clock);
+        this.rejections = new RejectionLog("Request", clock);
     }
 
     void check(CmqRequest request, RequestParams params) {
@@ -45,16 +45,16 @@ final class RequestAuthenticator {
         params.unsignedLong("Nonce");
         var secretId = params.required("SecretId");
         if (!Credential.canSign(secretId)) {
-            refusals.add(secretId, remoteAddressOf(request), () -> "only ids that begin with AKID can sign requests");
+            rejections.add(secretId, remoteAddressOf(request), () -> "only ids that begin with AKID can sign requests");
             throw CmqError.SECRET_ID_FORMAT.because("SecretId", secretId);
         }
         var credential = credentials.find(secretId).orElseThrow(() -> {
-            refusals.add(secretId, remoteAddressOf(request), () -> "there is no such credential");
+            rejections.add(secretId, remoteAddressOf(request), () -> "there is no such credential");
             return CmqError.SECRET_ID_UNKNOWN.because("SecretId", secretId);
         });
         var now = clock.instant().getEpochSecond();
         if (timestamp < now - windowSeconds || timestamp > now + windowSeconds) {
-            refusals.add(secretId, remoteAddressOf(request), () -> describeClockSkew(timestamp, now));
+            rejections.add(secretId, remoteAddressOf(request), () -> describeClockSkew(timestamp, now));
             throw CmqError.AUTHENTICATION_FAILED.exception();
         }
         // The PHP SDK signs a different path than the one that it requests.
@@ -63,10 +63,11 @@ final class RequestAuthenticator {
                 : List.of(request.path(), DOCUMENTED_PATH);
         var signed = new SignedRequest(request.method(), request.host(), params.all());
         if (!signatures.verify(credential, signed, paths)) {
-            refusals.add(
+            rejections.add(
                     secretId,
                     remoteAddressOf(request),
-                    () -> mistake.diagnose(credential, request.method(), request.host(), request.path(), params.all()));
+                    () -> diagnostics.diagnose(
+                            credential, request.method(), request.host(), request.path(), params.all()));
             throw CmqError.AUTHENTICATION_FAILED.exception();
         }
     }

@@ -51,13 +51,13 @@ final class ForwardedRequestHandler {
                 .thenApply(reply -> sendsDetails
                         ? answers.writeWithDetails(reply, request.id(), request.clientRequestId())
                         : answers.write(reply, request.id(), request.clientRequestId()));
-        performed.whenComplete((answer, failure) -> {
+        performed.whenComplete((response, failure) -> {
             inFlight.requestFinished();
-            caller.end(answer, ActionExecutor.unwrapped(failure));
+            caller.end(response, ActionExecutor.unwrapped(failure));
         });
-        CompletionStage<byte[]> stage = caller.answer;
-        stage.whenComplete((answer, failure) -> caller.notifyClosed());
-        return caller.answer;
+        CompletionStage<byte[]> stage = caller.response;
+        stage.whenComplete((response, failure) -> caller.notifyClosed());
+        return caller.response;
     }
 
     private static NotForwardedException stopping() {
@@ -69,18 +69,18 @@ final class ForwardedRequestHandler {
      * the response.
      */
     private static final class RemoteCaller implements ClientConnection {
-        private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        private final CompletableFuture<byte[]> response = new CompletableFuture<>();
         private @Nullable Runnable whenClosed;
 
         void end(byte @Nullable [] performed, @Nullable Throwable failure) {
             if (performed != null) {
-                answer.complete(performed);
+                response.complete(performed);
             } else if (failure instanceof CancellationException) {
                 // Either the client has disconnected and never sees this response, or this node is stopping and the
                 // next leader will serve the receive.
-                answer.completeExceptionally(stopping());
+                response.completeExceptionally(stopping());
             } else if (failure != null) {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
             }
         }
 
@@ -100,7 +100,7 @@ final class ForwardedRequestHandler {
             synchronized (this) {
                 whenClosed = task;
             }
-            if (answer.isDone()) {
+            if (response.isDone()) {
                 notifyClosed();
             }
         }

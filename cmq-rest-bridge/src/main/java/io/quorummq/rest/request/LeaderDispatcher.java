@@ -80,12 +80,12 @@ final class LeaderDispatcher {
             Action action, AuthenticatedRequest request, OptionalInt shard, ClientConnection connection) {
         var pending = new PendingRequest(action, request, shard, connection);
         pending.attempt();
-        return pending.answer;
+        return pending.response;
     }
 
     private final class PendingRequest {
         private final long begun = System.nanoTime();
-        private final CompletableFuture<ApiResponse> answer = new CompletableFuture<>();
+        private final CompletableFuture<ApiResponse> response = new CompletableFuture<>();
         private final Action action;
         private final OptionalInt givenShard;
         private final boolean isReceive;
@@ -139,7 +139,7 @@ final class LeaderDispatcher {
             } catch (CmqException refusal) {
                 reject(refusal);
             } catch (RuntimeException | Error bug) {
-                answer.completeExceptionally(bug);
+                response.completeExceptionally(bug);
             }
         }
 
@@ -148,11 +148,11 @@ final class LeaderDispatcher {
             performed.whenComplete((reply, failure) -> {
                 var cause = ActionExecutor.unwrapped(failure);
                 if (cause == null) {
-                    answer.complete(new ApiResponse.Local(reply));
+                    response.complete(new ApiResponse.Local(reply));
                 } else if (cause instanceof NotForwardedException) {
                     pause();
                 } else {
-                    answer.completeExceptionally(cause);
+                    response.completeExceptionally(cause);
                 }
             });
         }
@@ -189,13 +189,13 @@ final class LeaderDispatcher {
                 if (timesNotTaken > 0) {
                     shard.waits().wakeAll();
                 }
-                answer.complete(new ApiResponse.Forwarded(peerAnswers.code(written), written));
+                response.complete(new ApiResponse.Forwarded(peerAnswers.code(written), written));
             } else if (failure instanceof NotForwardedException) {
                 meters.countForwarded(Outcome.NOT_TAKEN);
                 pause();
             } else if (failure instanceof CancellationException gone && !isLate) {
                 meters.countForwarded(Outcome.CANCELLED);
-                answer.completeExceptionally(gone);
+                response.completeExceptionally(gone);
             } else {
                 meters.countForwarded(Outcome.UNKNOWN);
                 reject(ActionExecutor.unknownOutcome());
@@ -215,7 +215,7 @@ final class LeaderDispatcher {
             } catch (CmqException refusal) {
                 reject(refusal);
             } catch (RuntimeException | Error bug) {
-                answer.completeExceptionally(bug);
+                response.completeExceptionally(bug);
             }
         }
 
@@ -253,7 +253,7 @@ final class LeaderDispatcher {
         }
 
         private void reject(CmqException refusal) {
-            answer.complete(new ApiResponse.Local(Reply.error(refusal)));
+            response.complete(new ApiResponse.Local(Reply.error(refusal)));
         }
 
         private void waitsFor(CompletableFuture<?> work, Duration atMost) {

@@ -183,10 +183,10 @@ public final class TcpConnection extends AbstractConnection implements Connectio
             return;
         }
         var cost = request.remaining() + REQUEST_BYTES;
-        var answer = handle(request);
+        var response = handle(request);
         var memory = reserved.getAndSet(0);
         held.addAndGet(cost);
-        BackgroundTasks.whenDone(answer, (message, bug) -> {
+        BackgroundTasks.whenDone(response, (message, bug) -> {
             bounds.free.addAndGet(memory);
             Runnable end = () -> {
                 finishRequest();

@@ -75,32 +75,32 @@ public final class TcpSession implements ClientConnection {
     public CompletableFuture<byte[]> handleFrame(ByteBuffer bytes) {
         var frame = new ProtoReader(bytes);
         var id = requests.nextId();
-        var answer = new ProtoWriter()
+        var response = new ProtoWriter()
                 .number(1, frame.number(1))
                 .number(2, frame.number(2))
                 .number(10, id);
         try {
-            return perform(frame, id, answer).thenApply(ProtoWriter::toBytes);
+            return perform(frame, id, response).thenApply(ProtoWriter::toBytes);
         } catch (CmqException refusal) {
             return requests.delayIfLoginFailed(
-                    withOutcome(answer, Reply.error(refusal)).toBytes(), refusal, from);
+                    withOutcome(response, Reply.error(refusal)).toBytes(), refusal, from);
         }
     }
 
-    private CompletableFuture<ProtoWriter> perform(ProtoReader frame, long id, ProtoWriter answer) {
+    private CompletableFuture<ProtoWriter> perform(ProtoReader frame, long id, ProtoWriter response) {
         var number = frame.number(2);
         var caller = login;
         if (caller == null && number == AUTH) {
             login = logins.authenticate(frame.message(199), from);
-            return CompletableFuture.completedFuture(answer.number(3, 0));
+            return CompletableFuture.completedFuture(response.number(3, 0));
         }
         if (caller == null || !logins.isStillValid(caller)) {
             login = null;
             return CompletableFuture.completedFuture(
-                    answer.number(3, NOT_AUTHENTICATED).text(4, "connection is not authenticated"));
+                    response.number(3, NOT_AUTHENTICATED).text(4, "connection is not authenticated"));
         }
         if (number == AUTH || number == HEARTBEAT) {
-            return CompletableFuture.completedFuture(answer.number(3, number == AUTH ? ALREADY_AUTHENTICATED : 0));
+            return CompletableFuture.completedFuture(response.number(3, number == AUTH ? ALREADY_AUTHENTICATED : 0));
         }
         if (number == TRANSACTION_CONFIRM) {
             var request = frame.message(221);
@@ -109,7 +109,7 @@ public final class TcpSession implements ClientConnection {
                 // After a node failure, a confirmation may be the only request that a producer sends on its new
                 // connection.
                 startRelayingQueries(caller, queue);
-                return withOutcome(answer, reply);
+                return withOutcome(response, reply);
             });
         }
         var command = TcpCommand.of(number);
@@ -118,8 +118,8 @@ public final class TcpSession implements ClientConnection {
             if (parameters.containsKey("transaction")) {
                 startRelayingQueries(caller, parameters.getOrDefault("queueName", ""));
             }
-            command.write(reply.members(), answer);
-            return withOutcome(answer, reply);
+            command.write(reply.members(), response);
+            return withOutcome(response, reply);
         });
     }
 
@@ -196,8 +196,8 @@ public final class TcpSession implements ClientConnection {
         return requests.handleDecoded(id, this, () -> new AuthenticatedRequest(id, 0, action, all, ""));
     }
 
-    private static ProtoWriter withOutcome(ProtoWriter answer, Reply reply) {
-        return answer.number(3, reply.outcome().moduleCode()).text(4, reply.message());
+    private static ProtoWriter withOutcome(ProtoWriter response, Reply reply) {
+        return response.number(3, reply.outcome().moduleCode()).text(4, reply.message());
     }
 
     /** Registers a callback for when the connection closes. A TCP session can have many such callbacks at a time. */

@@ -63,7 +63,7 @@ final class SchemaFiles extends SchemaLoader implements NodeReader {
     }
 
     synchronized Optional<String> placeOf(JsonNode object, String member) {
-        return Optional.ofNullable(placesOfMembers.get(object)).map(places -> places.apply(member));
+        return Optional.ofNullable(placesOfMembers.get(object)).map(locations -> locations.apply(member));
     }
 
     synchronized Document read(Path file) {

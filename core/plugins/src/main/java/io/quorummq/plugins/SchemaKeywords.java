@@ -34,7 +34,7 @@ final class SchemaKeywords {
 
     private final SchemaFiles files;
     private final Consumer<String> warnings;
-    private final Map<String, String> places = new ConcurrentHashMap<>();
+    private final Map<String, String> locations = new ConcurrentHashMap<>();
 
     SchemaKeywords(SchemaFiles files, Consumer<String> warnings) {
         this.files = files;
@@ -74,10 +74,10 @@ final class SchemaKeywords {
     /** Returns the file and line of a keyword, or of the nearest keyword around it. */
     Optional<String> placeOf(SchemaLocation location) {
         var path = location.toString();
-        while (!places.containsKey(path) && path.contains("/")) {
+        while (!locations.containsKey(path) && path.contains("/")) {
             path = path.substring(0, path.lastIndexOf('/'));
         }
-        return Optional.ofNullable(places.get(path));
+        return Optional.ofNullable(locations.get(path));
     }
 
     private SchemaException located(SchemaLocation location, Exception failure) {
@@ -103,7 +103,7 @@ final class SchemaKeywords {
         public KeywordValidator newValidator(
                 SchemaLocation location, JsonNode value, Schema parent, SchemaContext context) {
             files.placeOf(parent.getSchemaNode(), getValue()).ifPresent(place -> {
-                places.put(location.toString(), place);
+                locations.put(location.toString(), place);
                 var defect = isHiddenByReference(parent, context)
                         ? "\"" + getValue() + "\" is beside $ref in a draft before 2019-09"
                         : review.apply(value);

@@ -2,7 +2,7 @@
 package io.quorummq.core.plugin;
 
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.message.SendPolicies;
+import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.plugin.BrokerEvent;
 import io.quorummq.plugin.MessagePolicy;
@@ -85,7 +85,7 @@ public final class ShardPlugins implements AutoCloseable {
 
     /** Returns the text with which a client is told that a plugin has rejected its message. */
     public static String describeRejection(String plugin, @Nullable String reason) {
-        return SendPolicies.REJECTION_PREFIX + plugin + ": "
+        return MessagePolicyCheck.REJECTION_PREFIX + plugin + ": "
                 + LineSanitizer.of(Objects.toString(reason, "no reason given"), REASON_LENGTH_MAX);
     }
 

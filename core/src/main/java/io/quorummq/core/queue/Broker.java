@@ -11,10 +11,10 @@ import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
-import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.remote.ForeignQueueNames;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
@@ -284,8 +284,8 @@ public interface Broker {
     }
 
     /** Returns the message policies, which must see each message before {@link #send} or a similar method does. */
-    default SendPolicies policies() {
-        return SendPolicies.NONE;
+    default MessagePolicyCheck policies() {
+        return MessagePolicyCheck.NONE;
     }
 
     /** Returns the number of messages of all tenants that were dropped for the reason since this broker started. */

@@ -4,7 +4,7 @@ package io.quorummq.core.topic;
 import io.quorummq.core.Permission;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
-import io.quorummq.core.message.SendPolicies;
+import io.quorummq.core.message.MessagePolicyCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -93,7 +93,7 @@ public interface TopicBroker {
     CompletionStage<List<MessageId>> publishOnce(Topic topic, List<PublishedMessage> messages, DeduplicationId id);
 
     /** Returns the message policies, which must see each message before it is published. */
-    default SendPolicies policies() {
-        return SendPolicies.NONE;
+    default MessagePolicyCheck policies() {
+        return MessagePolicyCheck.NONE;
     }
 }

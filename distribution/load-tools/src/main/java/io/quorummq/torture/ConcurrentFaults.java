@@ -48,12 +48,12 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var mine = new Random(ground.random().nextLong());
-        var others = new Random(ground.random().nextLong());
+    public void inject(FaultContext context) throws Exception {
+        var mine = new Random(context.random().nextLong());
+        var others = new Random(context.random().nextLong());
         var beside = CompletableFuture.runAsync(() -> {
             try {
-                second.inject(new SharedFaultContext(ground, others, false));
+                second.inject(new SharedFaultContext(context, others, false));
             } catch (RuntimeException e) {
                 throw e;
             } catch (Exception e) {
@@ -61,7 +61,7 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
             }
         });
         try {
-            first.inject(new SharedFaultContext(ground, mine, true));
+            first.inject(new SharedFaultContext(context, mine, true));
         } finally {
             // Wait for the second fault to repair its damage, even if the first has failed.
             beside.handle((done, failure) -> failure == null).join();
@@ -73,51 +73,51 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
      * One fault's view of the shared context. It has its own random generator, so that its choices do not depend on the
      * timing of the other fault.
      */
-    private record SharedFaultContext(FaultContext ground, RandomGenerator random, boolean takesNodes)
+    private record SharedFaultContext(FaultContext context, RandomGenerator random, boolean takesNodes)
             implements FaultContext {
         @Override
         public LocalCluster cluster() {
-            return ground.cluster();
+            return context.cluster();
         }
 
         @Override
         public int shard() {
-            return ground.shard();
+            return context.shard();
         }
 
         @Override
         public Credential loginOn(int shard) {
-            return ground.loginOn(shard);
+            return context.loginOn(shard);
         }
 
         @Override
         public Optional<SpreadTarget> spreadTenant() {
-            return ground.spreadTenant();
+            return context.spreadTenant();
         }
 
         @Override
         public Credential startTenant() throws Exception {
-            return ground.startTenant();
+            return context.startTenant();
         }
 
         @Override
         public void tenantSettled(int shard) throws InterruptedException {
-            ground.tenantSettled(shard);
+            context.tenantSettled(shard);
         }
 
         @Override
         public List<Integer> loadedShards() {
-            return ground.loadedShards();
+            return context.loadedShards();
         }
 
         @Override
         public void markDisruption() {
-            ground.markDisruption();
+            context.markDisruption();
         }
 
         @Override
         public void awaitService(Duration max) throws InterruptedException {
-            ground.awaitService(max);
+            context.awaitService(max);
         }
 
         /**
@@ -126,88 +126,88 @@ record ConcurrentFaults(Fault first, Fault second) implements Fault {
         @Override
         public void awaitHealthy() throws InterruptedException {
             if (takesNodes) {
-                ground.awaitHealthy();
+                context.awaitHealthy();
             }
         }
 
         @Override
         public List<String> queues() {
-            return ground.queues();
+            return context.queues();
         }
 
         @Override
         public long acknowledged() {
-            return ground.acknowledged();
+            return context.acknowledged();
         }
 
         @Override
         public long closedConnections() {
-            return ground.closedConnections();
+            return context.closedConnections();
         }
 
         @Override
         public List<String> lastClosedConnections() {
-            return ground.lastClosedConnections();
+            return context.lastClosedConnections();
         }
 
         @Override
         public Duration longestWait() {
-            return ground.longestWait();
+            return context.longestWait();
         }
 
         @Override
         public void sendAtMost(double perSecond) {
-            ground.sendAtMost(perSecond);
+            context.sendAtMost(perSecond);
         }
 
         @Override
         public void sendAsUsual() {
-            ground.sendAsUsual();
+            context.sendAsUsual();
         }
 
         @Override
         public void pause(Duration time) throws InterruptedException {
-            ground.pause(time);
+            context.pause(time);
         }
 
         @Override
         public void excuseRetainedMessages() {
-            ground.excuseRetainedMessages();
+            context.excuseRetainedMessages();
         }
 
         @Override
         public void pauseConsumers() {
-            ground.pauseConsumers();
+            context.pauseConsumers();
         }
 
         @Override
         public void resumeConsumers() {
-            ground.resumeConsumers();
+            context.resumeConsumers();
         }
 
         @Override
         public TemporaryClients repeatSends(LocalNode through) throws Exception {
-            return ground.repeatSends(through);
+            return context.repeatSends(through);
         }
 
         @Override
         public TemporaryClients commitInTwoPhases(LocalNode through) throws Exception {
-            return ground.commitInTwoPhases(through);
+            return context.commitInTwoPhases(through);
         }
 
         @Override
         public void note(String what) {
-            ground.note(what);
+            context.note(what);
         }
 
         @Override
         public void reportLimitViolation(String limit) {
-            ground.reportLimitViolation(limit);
+            context.reportLimitViolation(limit);
         }
 
         @Override
         public void reportLongOutage(String outage) {
-            ground.reportLongOutage(outage);
+            context.reportLongOutage(outage);
         }
     }
 }

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  * fault after another, drains the queues, and checks the history that the clients recorded.
  */
 public final class TortureRun {
-    private static final Duration WHOLE_MAX = Duration.ofMinutes(2);
+    private static final Duration RECOVERY_MAX = Duration.ofMinutes(2);
 
     private static final Duration DISK_BACK_MAX = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -101,7 +101,7 @@ public final class TortureRun {
             try {
                 configure(cluster);
                 cluster.startAll();
-                cluster.awaitStarted(WHOLE_MAX);
+                cluster.awaitStarted(RECOVERY_MAX);
                 cluster.placement().awaitSettledIfPartial();
                 spreadLeaders(cluster);
                 isSound = (settings.hasOnlyApplications() ? tortureApplications(cluster) : torture(cluster))
@@ -164,7 +164,7 @@ public final class TortureRun {
 
     private void spreadLeaders(LocalCluster cluster) throws Exception {
         if (settings.shards() == 1) {
-            print(cluster.awaitLeader(WHOLE_MAX).label() + " is the leader");
+            print(cluster.awaitLeader(RECOVERY_MAX).label() + " is the leader");
         } else {
             cluster.shards().spreadLeaders();
             print("the nodes are the leaders of " + settings.shards() + " shards in turn");
@@ -173,9 +173,9 @@ public final class TortureRun {
 
     private boolean tortureApplications(LocalCluster cluster) throws Exception {
         try (var workloads = new Workloads(cluster, settings, nanoTime, clock, this::print)) {
-            var ground = new ClusterUnderTest(cluster, workloads, settings, this::print, nanoTime);
+            var context = new ClusterUnderTest(cluster, workloads, settings, this::print, nanoTime);
             workloads.start();
-            var isWhole = injectFaults(ground, workloads);
+            var isWhole = injectFaults(context, workloads);
             print(connections.toString());
             // The findings of the earlier faults are reported even if the last one failed.
             return workloads.applications().finish(out) && isWhole && isBalanced(cluster) && areReplicasEqual(cluster);
@@ -184,33 +184,33 @@ public final class TortureRun {
 
     private boolean torture(LocalCluster cluster) throws Exception {
         var workloads = new Workloads(cluster, settings, nanoTime, clock, this::print);
-        var ground = new ClusterUnderTest(cluster, workloads, settings, this::print, nanoTime);
+        var context = new ClusterUnderTest(cluster, workloads, settings, this::print, nanoTime);
         ResourceBaseline baseline;
         boolean isWhole;
         var areValid = true;
         try (workloads) {
             workloads.createForAllShards();
             if (settings.spread()) {
-                createSpreadTenant(ground, workloads);
+                createSpreadTenant(context, workloads);
             }
             baseline = baseline(cluster, workloads);
             start(workloads);
-            isWhole = injectFaults(ground, workloads);
+            isWhole = injectFaults(context, workloads);
             strikes.print(
                     out,
                     OutageTracker.rowsOf(
                             workloads.loads().stream().map(TortureLoad::outages).toList()));
-            ground.nodeOutages().print(out);
+            context.nodeOutages().print(out);
             print(connections.toString());
             settings.faults().forEach(fault -> fault.summary().ifPresent(line -> print(fault.name() + ": " + line)));
             if (isWhole) {
                 print("draining");
                 areValid &= workloads.applications().finish(out);
-                awaitForwarded(ground, workloads);
+                awaitForwarded(context, workloads);
                 workloads.inParallel(TenantWorkload::drain);
                 areValid &= isBalanced(cluster);
                 restart(cluster, workloads);
-                awaitForwarded(ground, workloads);
+                awaitForwarded(context, workloads);
                 areValid &= isBalanced(cluster);
                 workloads
                         .spreadTenant()
@@ -225,25 +225,25 @@ public final class TortureRun {
                 && areReplicasEqual(cluster)
                 && returnsToBaseline(cluster, baseline)
                 && areValid
-                && !ground.hasLimitViolation();
+                && !context.hasLimitViolation();
     }
 
-    private void createSpreadTenant(ClusterUnderTest ground, Workloads workloads) throws Exception {
+    private void createSpreadTenant(ClusterUnderTest context, Workloads workloads) throws Exception {
         var tenant = workloads.createSpread();
-        ground.awaitHealthy();
-        ground.cluster().shards().spreadLeaders();
-        tenant.forwarding().start(ground);
+        context.awaitHealthy();
+        context.cluster().shards().spreadLeaders();
+        tenant.forwarding().start(context);
         print("tenant " + tenant.name() + " is on the shards " + tenant.shards());
     }
 
     /** In a run with a spread tenant, stops all producers and waits until the outboxes are empty. */
-    private static void awaitForwarded(ClusterUnderTest ground, Workloads workloads) throws Exception {
+    private static void awaitForwarded(ClusterUnderTest context, Workloads workloads) throws Exception {
         var spread = workloads.spreadTenant();
         if (spread.isPresent()) {
             spread.get().forwarding().close();
             workloads.inParallel(TenantWorkload::stopSending);
-            spread.get().awaitEmptyOutboxes(ground);
-            spread.get().forwarding().verify(ground);
+            spread.get().awaitEmptyOutboxes(context);
+            spread.get().forwarding().verify(context);
         }
     }
 
@@ -276,28 +276,28 @@ public final class TortureRun {
         workloads.all().forEach(workload -> workload.history().faultStarted());
         cluster.killAll();
         cluster.startAll();
-        cluster.awaitStarted(WHOLE_MAX);
+        cluster.awaitStarted(RECOVERY_MAX);
         cluster.placement().awaitSettledIfPartial();
         workloads.all().forEach(workload -> workload.history().faultEnded());
         workloads.inParallel(TenantWorkload::drainAgain);
     }
 
     /** Injects the faults and returns whether the cluster recovered from each of them. */
-    private boolean injectFaults(ClusterUnderTest ground, Workloads workloads) throws Exception {
+    private boolean injectFaults(ClusterUnderTest context, Workloads workloads) throws Exception {
         workloads.applications().awaitWorking();
         var nemesis = new FaultScheduler(settings.faults(), settings.pairs(), new Random(settings.seed()));
         for (var rounds = 0; isTimeLeft(rounds); rounds += nemesis.isRoundOver() ? 1 : 0) {
             var fault = nemesis.next();
-            connections.sample(ground.cluster().nodes());
+            connections.sample(context.cluster().nodes());
             print(fault.name());
             try {
-                strikes.add(fault.name(), ground.inject(fault));
-                if (!ground.cluster().outOfMemoryErrors().isEmpty()) {
+                strikes.add(fault.name(), context.inject(fault));
+                if (!context.cluster().outOfMemoryErrors().isEmpty()) {
                     throw new FaultFailure("a node ran out of memory");
                 }
             } catch (FaultFailure | ClusterFailure | LoadFailure e) {
                 print("FAILED: " + fault.name() + ": " + e.getMessage());
-                ground.cluster().nodes().stream()
+                context.cluster().nodes().stream()
                         .filter(node -> !node.isAlive())
                         .forEach(ended -> print(ended.recentOutput()));
                 return false;
@@ -322,7 +322,7 @@ public final class TortureRun {
     }
 
     private boolean areReplicasEqual(LocalCluster cluster) throws Exception {
-        var outcome = cluster.command(cluster.awaitLeader(WHOLE_MAX), "cluster", "verify", "--json");
+        var outcome = cluster.command(cluster.awaitLeader(RECOVERY_MAX), "cluster", "verify", "--json");
         if (!outcome.isSuccess()) {
             print("FAILED: the replicas differ: " + outcome.out() + outcome.err());
             return false;

@@ -70,7 +70,7 @@ final class LoginModules {
             state = State.UNREADABLE;
             active.clear();
             inUse.clear();
-            findings.add(ConfigFinding.mistake(e.getMessage() + "; no users are imported until this is fixed"));
+            findings.add(ConfigFinding.error(e.getMessage() + "; no users are imported until this is fixed"));
         }
     }
 
@@ -108,7 +108,7 @@ final class LoginModules {
         if (!hasExternalLogins) {
             all.addAll(withoutExternalLogins);
         }
-        var severity = hasExternalLogins ? ConfigFinding.Severity.MISTAKE : ConfigFinding.Severity.WARNING;
+        var severity = hasExternalLogins ? ConfigFinding.Severity.ERROR : ConfigFinding.Severity.WARNING;
         for (var module : inUse) {
             new LoginModuleReview(module, home).defects().forEach(text -> all.add(new ConfigFinding(severity, text)));
         }

@@ -83,7 +83,7 @@ public final class UnusedFiles {
         for (var i = 0; i < lines.size(); i++) {
             var option = BROKER_OPTION.matcher(lines.get(i));
             if (option.find()) {
-                findings.add(ConfigFinding.mistake(profile + " line " + (i + 1) + ": the settings of " + option.group(1)
+                findings.add(ConfigFinding.error(profile + " line " + (i + 1) + ": the settings of " + option.group(1)
                         + " are not migrated: move them to etc/broker.properties or etc/login.config"));
             }
         }

@@ -136,6 +136,6 @@ record UserFiles(Path users, Path roles) {
         if (file.endsWith(USUAL_USERS) || file.endsWith(USUAL_ROLES)) {
             throw fault;
         }
-        findings.accept(ConfigFinding.mistake(fault.getMessage() + "; it is not imported"));
+        findings.accept(ConfigFinding.error(fault.getMessage() + "; it is not imported"));
     }
 }

@@ -155,14 +155,14 @@ public final class UserMigration {
         var active = users.get(name);
         if (active == null || !accepts(active, line.value())) {
             return Stream.of(
-                    ConfigFinding.mistake(line.place() + ": user " + name + " was imported and can log in, although"
+                    ConfigFinding.error(line.place() + ": user " + name + " was imported and can log in, although"
                             + " Artemis did not accept this login. Run 'quorummq credential remove " + name + "'"));
         }
         return usualRoles.stream()
                 .filter(role -> UserFiles.members(role).contains(name))
                 .filter(role -> hasRole(credential, role.name()) && !hasRole(active, role.name()))
                 .map(role ->
-                        ConfigFinding.mistake(role.place() + ": user " + name + " was imported with role " + role.name()
+                        ConfigFinding.error(role.place() + ": user " + name + " was imported with role " + role.name()
                                 + ", which Artemis did not grant. Change it with 'quorummq credential set " + name
                                 + " --role ROLE'"));
     }

@@ -106,8 +106,8 @@ public final class InstanceValidator {
         var reported = List.copyOf(report);
         faults.stream()
                 .filter(fault -> reported.stream()
-                        .noneMatch(known -> known.isMistake() && known.text().startsWith(fault + "; ")))
-                .forEach(fault -> report.add(ConfigFinding.mistake(fault)));
+                        .noneMatch(known -> known.isError() && known.text().startsWith(fault + "; ")))
+                .forEach(fault -> report.add(ConfigFinding.error(fault)));
         report.sort(Comparator.comparing(ConfigFinding::severity));
         return report;
     }

@@ -87,10 +87,10 @@ public final class CheckCommand implements Callable<Integer> {
         if (check.isQuorumMqInstance()) {
             findings.addAll(LogConfigCheck.of(home.logConfiguration(), LogFormat.of(System.getenv())));
         }
-        refused.map(ConfigFinding::mistake).ifPresent(findings::add);
+        refused.map(ConfigFinding::error).ifPresent(findings::add);
         var out = spec.commandLine().getOut();
         findings.forEach(out::println);
-        var count = findings.stream().filter(ConfigFinding::isMistake).count();
+        var count = findings.stream().filter(ConfigFinding::isError).count();
         out.println(
                 count == 0
                         ? "No errors: " + home.directory()

@@ -23,7 +23,7 @@ record MigrationReport(InstanceDirectory old, InstanceDirectory created) {
     void print(PrintWriter out) {
         var findings = findings();
         findings.forEach(out::println);
-        if (findings.stream().anyMatch(ConfigFinding::isMistake)) {
+        if (findings.stream().anyMatch(ConfigFinding::isError)) {
             out.println("Fix the errors in the new instance before you start it, and verify the result with"
                     + " 'quorummq check " + ShellQuoter.of(created.directory()) + "'");
         }

@@ -112,7 +112,7 @@ public final class LogConfigCheck {
     }
 
     private void load(Properties settings) {
-        var listener = new Complaints();
+        var listener = new StatusCollector();
         StatusLogger.getLogger().registerListener(listener);
         try (var context = new LoggerContext("check")) {
             var configuration = new PropertiesConfigurationBuilder()
@@ -129,11 +129,11 @@ public final class LogConfigCheck {
 
     private void add(Level level, String problem) {
         var text = file + ": " + LineSanitizer.of(problem, 500);
-        findings.add(level.isMoreSpecificThan(Level.ERROR) ? ConfigFinding.mistake(text) : ConfigFinding.warning(text));
+        findings.add(level.isMoreSpecificThan(Level.ERROR) ? ConfigFinding.error(text) : ConfigFinding.warning(text));
     }
 
     /** Collects what Log4j reports while this thread loads the configuration. */
-    private final class Complaints implements StatusListener {
+    private final class StatusCollector implements StatusListener {
         private final Thread loader = Thread.currentThread();
 
         @Override

@@ -22,7 +22,7 @@ final class CmqClientCall {
     private final URI endpoint;
     private final byte[] form;
     private final Duration timeout;
-    private final GrowableByteArray answer = new GrowableByteArray(512);
+    private final GrowableByteArray response = new GrowableByteArray(512);
     private final CompletableFuture<CmqReply> reply = new CompletableFuture<>();
 
     CmqClientCall(String action, URI endpoint, byte[] form, Duration timeout) {
@@ -45,11 +45,11 @@ final class CmqClientCall {
     }
 
     void add(ByteBuffer content) throws IOException {
-        if (answer.length() + content.remaining() > ANSWER_BYTES_MAX) {
+        if (response.length() + content.remaining() > ANSWER_BYTES_MAX) {
             throw new IOException("the response is longer than " + ANSWER_BYTES_MAX
                     + " bytes, the most that this CMQ client accepts");
         }
-        answer.add(content);
+        response.add(content);
     }
 
     void end(int status) {
@@ -59,7 +59,7 @@ final class CmqClientCall {
             return;
         }
         try {
-            reply.complete(CmqReply.parse(answer.array(), answer.length()));
+            reply.complete(CmqReply.parse(response.array(), response.length()));
         } catch (IOException e) {
             reply.completeExceptionally(
                     new CmqTransportException(action, endpoint, "not a CMQ response: " + e.getMessage(), e));

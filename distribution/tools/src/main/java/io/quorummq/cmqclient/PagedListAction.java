@@ -41,11 +41,11 @@ public enum PagedListAction {
         while (true) {
             page.put("offset", Integer.toString(all.size()));
             page.put("limit", Integer.toString(Math.min(pageMax, limit - all.size())));
-            var answer = client.callAndWait(action, page);
-            var rows = answer.rows(member);
+            var response = client.callAndWait(action, page);
+            var rows = response.rows(member);
             all.addAll(rows);
             if (rows.size() < pageMax || all.size() >= limit) {
-                return new ListResult(all, answer.number("timeMillis"), answer.is("counting"));
+                return new ListResult(all, response.number("timeMillis"), response.is("counting"));
             }
         }
     }

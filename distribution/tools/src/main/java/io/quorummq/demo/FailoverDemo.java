@@ -27,7 +27,7 @@ final class FailoverDemo {
     /** Timeouts that suffice on a heavily loaded machine. Progress is reported during the wait. */
     private static final Duration FLOW_MAX = Duration.ofMinutes(2);
 
-    private static final Duration WHOLE_MAX = ClusterDemoRun.STILL_MAX;
+    private static final Duration RECOVERY_MAX = ClusterDemoRun.STILL_MAX;
     private static final Duration DRAIN_WAIT = Duration.ofSeconds(1);
 
     private final LocalCluster cluster;
@@ -80,7 +80,7 @@ final class FailoverDemo {
                 cluster::stages,
                 () -> {
                     leader.kill();
-                    return cluster.awaitLeader(WHOLE_MAX);
+                    return cluster.awaitLeader(RECOVERY_MAX);
                 });
         steps.step("messages are acknowledged again, by " + next.label(), () -> {
             flow.awaitAcknowledged(1, FLOW_MAX);
@@ -97,7 +97,7 @@ final class FailoverDemo {
                 () -> flow.awaitAcknowledged(MESSAGES, FLOW_MAX));
         steps.step(leader.label() + " restarts and catches up while messages are being sent", cluster::stages, () -> {
             leader.start();
-            cluster.awaitStarted(WHOLE_MAX);
+            cluster.awaitStarted(RECOVERY_MAX);
             return flow.awaitAcknowledged(MESSAGES, FLOW_MAX);
         });
     }
@@ -126,7 +126,7 @@ final class FailoverDemo {
      */
     private Map<String, Integer> drain(CmqClient cmq) throws Exception {
         var received = new HashMap<String, Integer>();
-        var end = nanoTime.getAsLong() + WHOLE_MAX.toNanos();
+        var end = nanoTime.getAsLong() + RECOVERY_MAX.toNanos();
         while (true) {
             try {
                 if (!consumeBatch(cmq, received) && isEmpty(cmq)) {

@@ -97,7 +97,7 @@ public final class BootstrapXml {
         var migrated = file.resolveSibling("broker.xml");
         return first("server")
                 .filter(server -> differs(server.getAttribute("configuration"), migrated))
-                .map(server -> ConfigFinding.mistake(SourceLocation.of(server) + ": <server>: Artemis reads "
+                .map(server -> ConfigFinding.error(SourceLocation.of(server) + ": <server>: Artemis reads "
                         + server.getAttribute("configuration") + ", but " + migrated
                         + " is migrated: copy the active configuration there"));
     }

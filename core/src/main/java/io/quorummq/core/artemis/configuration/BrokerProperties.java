@@ -122,7 +122,7 @@ public final class BrokerProperties {
         }
         return reportableSetting(entry)
                 .filter(UnsupportedSetting::isRefused)
-                .map(answer -> answer.advice().formatted("line"));
+                .map(unsupported -> unsupported.advice().formatted("line"));
     }
 
     /**
@@ -141,11 +141,12 @@ public final class BrokerProperties {
         var findings = new ArrayList<ConfigFinding>();
         for (var entry : entries) {
             reportableSetting(entry)
-                    .filter(answer -> !answer.isRefused())
-                    .ifPresent(answer -> findings.add(ConfigFinding.ignored(describe(entry, answer.way()))));
+                    .filter(unsupported -> !unsupported.isRefused())
+                    .ifPresent(unsupported ->
+                            findings.add(ConfigFinding.ignored(describe(entry, unsupported.adviceForXml()))));
             if (PERMISSION.matcher(entry.name()).matches()
                     && !PERMISSION_VALUE.matcher(entry.value()).matches()) {
-                findings.add(ConfigFinding.mistake(
+                findings.add(ConfigFinding.error(
                         describe(entry, "'" + entry.value() + "' is read as false; allowed: true or false")));
             } else if (entry.value().matches("\"[^\"]*\"")) {
                 findings.add(ConfigFinding.warning(
@@ -184,7 +185,7 @@ public final class BrokerProperties {
                     .filter(entry -> error.getString("value").startsWith(entry.name() + "="))
                     .reduce((earlier, later) -> later)
                     .ifPresent(entry ->
-                            findings.add(ConfigFinding.mistake(describe(entry, reason(error.getString("reason"))))));
+                            findings.add(ConfigFinding.error(describe(entry, reason(error.getString("reason"))))));
         }
         return findings;
     }
@@ -246,8 +247,8 @@ public final class BrokerProperties {
 
     private static Optional<UnsupportedSetting> reportableSetting(Entry entry) {
         return unsupportedSetting(entry)
-                .filter(answer ->
-                        !answer.harmless().matcher(entry.value().strip()).matches());
+                .filter(unsupported ->
+                        !unsupported.harmless().matcher(entry.value().strip()).matches());
     }
 
     private static Optional<UnsupportedSetting> unsupportedSetting(Entry entry) {
@@ -269,7 +270,8 @@ public final class BrokerProperties {
     /** The properties that are rejected or ignored, like their corresponding elements in {@code broker.xml}. */
     private static final class Unsupported {
         static final Map<String, UnsupportedSetting> BY_ROOT = UnsupportedSetting.ALL.stream()
-                .flatMap(answer -> answer.elements().stream().map(element -> Map.entry(rootOfElement(element), answer)))
+                .flatMap(unsupported ->
+                        unsupported.elements().stream().map(element -> Map.entry(rootOfElement(element), unsupported)))
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }

@@ -13,8 +13,8 @@ public record ConfigFinding(Severity severity, String text) {
         IGNORED("passed over"),
         /** Something that may be intended, and should be reviewed. */
         WARNING("warning"),
-        /** A mistake, such as a misspelled option. It makes {@code quorummq check} fail. */
-        MISTAKE("fault");
+        /** An error, such as a misspelled option. It makes {@code quorummq check} fail. */
+        ERROR("fault");
 
         private final String label;
 
@@ -31,12 +31,12 @@ public record ConfigFinding(Severity severity, String text) {
         return new ConfigFinding(Severity.WARNING, text);
     }
 
-    public static ConfigFinding mistake(String text) {
-        return new ConfigFinding(Severity.MISTAKE, text);
+    public static ConfigFinding error(String text) {
+        return new ConfigFinding(Severity.ERROR, text);
     }
 
-    public boolean isMistake() {
-        return severity == Severity.MISTAKE;
+    public boolean isError() {
+        return severity == Severity.ERROR;
     }
 
     /** Returns the line that commands print. */

@@ -16,13 +16,13 @@ public record Placeholders(Path home) {
             Pattern.compile("\\$\\{\\s*(artemis\\.instance|artemis\\.instance\\.etc|data\\.dir)\\s*(:[^}]*)?\\}");
 
     public String fill(String text) {
-        var places = Map.of(
+        var directories = Map.of(
                 "artemis.instance", home,
                 "artemis.instance.etc", home.resolve("etc"),
                 "data.dir", home.resolve("data"));
         var own = OF_THE_SCRIPT.matcher(text).replaceAll(found -> {
             var name = found.group(1);
-            return Matcher.quoteReplacement(System.getProperty(name, String.valueOf(places.get(name))));
+            return Matcher.quoteReplacement(System.getProperty(name, String.valueOf(directories.get(name))));
         });
         return XMLUtil.replaceSystemPropsInString(own);
     }

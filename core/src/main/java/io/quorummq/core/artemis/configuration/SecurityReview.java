@@ -71,7 +71,7 @@ public final class SecurityReview {
                 acceptor, (option, text) -> findings.add(ConfigFinding.warning(describe(transport, option, text))));
         var probe = AcceptorProbe.of(acceptor);
         probe.failure()
-                .ifPresent(failure -> findings.add(ConfigFinding.mistake(
+                .ifPresent(failure -> findings.add(ConfigFinding.error(
                         place(transport, TransportConstants.KEYSTORE_PATH_PROP_NAME) + ": " + failure)));
         probe.defect()
                 .ifPresent(defect -> findings.add(ConfigFinding.warning(
@@ -94,7 +94,7 @@ public final class SecurityReview {
                         ConfigFinding.warning(describe(transport, option, option + " has no effect without AMQP")));
             }
         } catch (ConfigurationException e) {
-            findings.add(ConfigFinding.mistake(place(transport, option) + ": " + e.getMessage()));
+            findings.add(ConfigFinding.error(place(transport, option) + ": " + e.getMessage()));
         }
     }
 
@@ -110,11 +110,11 @@ public final class SecurityReview {
                         "every client that reaches this port can claim any address; list the load balancers in "
                                 + option)));
             } else if (hasList && !isEnabled) {
-                findings.add(ConfigFinding.mistake(
+                findings.add(ConfigFinding.error(
                         describe(transport, option, option + " has no effect without proxyProtocolEnabled=true")));
             }
         } catch (ConfigurationException e) {
-            findings.add(ConfigFinding.mistake(place(transport, option) + ": " + e.getMessage()));
+            findings.add(ConfigFinding.error(place(transport, option) + ": " + e.getMessage()));
         }
     }
 
@@ -124,13 +124,13 @@ public final class SecurityReview {
             connection.getTransportConfigurations().forEach(connector -> tlsOptions(transport, connector));
         } catch (Exception e) {
             // Do not report the exception: it would show the URI, which may contain a password.
-            findings.add(ConfigFinding.mistake(describe(transport, "uri", "the uri is missing or malformed")));
+            findings.add(ConfigFinding.error(describe(transport, "uri", "the uri is missing or malformed")));
         }
     }
 
     private void tlsOptions(Transport transport, TransportConfiguration configuration) {
         TlsOptions.mistakesIn(configuration)
-                .forEach((option, text) -> findings.add(ConfigFinding.mistake(describe(transport, option, text))));
+                .forEach((option, text) -> findings.add(ConfigFinding.error(describe(transport, option, text))));
     }
 
     private void matches(Configuration artemis) {
@@ -140,8 +140,7 @@ public final class SecurityReview {
                         .ifPresent(
                                 text -> findings.add(ConfigFinding.warning(SourceLocation.of(setting) + ": " + text)));
                 invalidMatch(kind, setting.getAttribute("match"), artemis)
-                        .ifPresent(
-                                text -> findings.add(ConfigFinding.mistake(SourceLocation.of(setting) + ": " + text)));
+                        .ifPresent(text -> findings.add(ConfigFinding.error(SourceLocation.of(setting) + ": " + text)));
             }
         }
     }
@@ -174,8 +173,7 @@ public final class SecurityReview {
     private void permissions() {
         for (var permission : xml.elements("permission")) {
             unknownPermission(permission.getAttribute("type"))
-                    .ifPresent(
-                            text -> findings.add(ConfigFinding.mistake(SourceLocation.of(permission) + ": " + text)));
+                    .ifPresent(text -> findings.add(ConfigFinding.error(SourceLocation.of(permission) + ": " + text)));
         }
     }
 

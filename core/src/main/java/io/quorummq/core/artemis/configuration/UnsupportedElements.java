@@ -23,9 +23,9 @@ final class UnsupportedElements {
      */
     static List<ConfigFault> removeIgnored(Element core) {
         var found = find(core, false);
-        for (var answer : UnsupportedSetting.ALL) {
-            if (!answer.isRefused()) {
-                answer.elements().forEach(name -> all(core, name).forEach(core::removeChild));
+        for (var unsupported : UnsupportedSetting.ALL) {
+            if (!unsupported.isRefused()) {
+                unsupported.elements().forEach(name -> all(core, name).forEach(core::removeChild));
             }
         }
         return found;
@@ -33,14 +33,16 @@ final class UnsupportedElements {
 
     private static List<ConfigFault> find(Element core, boolean isRefused) {
         var found = new ArrayList<ConfigFault>();
-        for (var answer : UnsupportedSetting.ALL) {
-            if (answer.isRefused() == isRefused) {
-                for (var name : answer.elements()) {
+        for (var unsupported : UnsupportedSetting.ALL) {
+            if (unsupported.isRefused() == isRefused) {
+                for (var name : unsupported.elements()) {
                     all(core, name).stream()
-                            .filter(element -> !answer.harmless()
+                            .filter(element -> !unsupported
+                                    .harmless()
                                     .matcher(element.getTextContent().strip())
                                     .matches())
-                            .map(element -> new ConfigFault(element, "<" + element.getTagName() + ">: " + answer.way()))
+                            .map(element -> new ConfigFault(
+                                    element, "<" + element.getTagName() + ">: " + unsupported.adviceForXml()))
                             .forEach(found::add);
                 }
             }

@@ -107,15 +107,15 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
                     "security-invalidation-interval"));
 
     /** Returns the advice for {@code broker.xml}. */
-    public String way() {
+    public String adviceForXml() {
         return advice.formatted("element");
     }
 
-    private static UnsupportedSetting rejected(String harmless, String way, String... elements) {
-        return new UnsupportedSetting(Arrays.asList(elements), true, Pattern.compile(harmless), way);
+    private static UnsupportedSetting rejected(String harmless, String advice, String... elements) {
+        return new UnsupportedSetting(Arrays.asList(elements), true, Pattern.compile(harmless), advice);
     }
 
-    private static UnsupportedSetting ignored(String harmless, String way, String... elements) {
-        return new UnsupportedSetting(Arrays.asList(elements), false, Pattern.compile(harmless), way);
+    private static UnsupportedSetting ignored(String harmless, String advice, String... elements) {
+        return new UnsupportedSetting(Arrays.asList(elements), false, Pattern.compile(harmless), advice);
     }
 }

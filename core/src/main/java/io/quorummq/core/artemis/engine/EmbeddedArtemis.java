@@ -77,7 +77,7 @@ import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
 import io.quorummq.core.artemis.storage.Storage;
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.tenant.SpreadObstacles;
@@ -278,7 +278,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server.owners(),
                 server.returning(),
                 new BrowserRules(),
-                new BodySizeLimit(context.budget()),
+                new ConversionSizeLimit(context.budget()),
                 new DeletedTemporaryQueues(),
                 server.abandonedAddresses(),
                 new DeletionRules(server),
@@ -382,7 +382,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         new UnsupportedClassicFeatures().interceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
-        var unsafe = new UnsafeMessageInterceptor(new BodySizeLimit(context.budget()).convertedBytesMax());
+        var unsafe = new UnsafeMessageInterceptor(new ConversionSizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         new OpenWireTemporaryLookup(server, remote())

@@ -52,7 +52,7 @@ import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -563,7 +563,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         };
         var conversions = new DeliveryMemory(
                 ConversionMemory.ofThisProcess(),
-                new BodySizeLimit(context.budget())::canAccept,
+                new ConversionSizeLimit(context.budget())::canAccept,
                 connection.getTransportConnection());
         return new ConvertingCallback(
                 callback, unconvertible, requestIds, attempts, returning::suspend, conversions, duplicates);

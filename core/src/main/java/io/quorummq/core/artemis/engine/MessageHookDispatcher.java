@@ -34,11 +34,11 @@ final class MessageHookDispatcher {
      */
     private final Map<Class<?>, ActiveMQServerMessagePlugin[]> byCaller = new ConcurrentHashMap<>();
 
-    private final ActiveMQServerMessagePlugin[] choosy;
+    private final ActiveMQServerMessagePlugin[] acceptanceFilters;
 
     MessageHookDispatcher(List<ActiveMQServerMessagePlugin> plugins) {
         this.plugins = List.copyOf(plugins);
-        choosy = pluginsOverriding(Set.of("canAccept"));
+        acceptanceFilters = pluginsOverriding(Set.of("canAccept"));
     }
 
     boolean matchesPlugins(List<ActiveMQServerMessagePlugin> now) {
@@ -80,7 +80,7 @@ final class MessageHookDispatcher {
     }
 
     boolean canAccept(ServerConsumer consumer, MessageReference ref) throws ActiveMQException {
-        for (var plugin : choosy) {
+        for (var plugin : acceptanceFilters) {
             try {
                 if (!plugin.canAccept(consumer, ref)) {
                     return false;

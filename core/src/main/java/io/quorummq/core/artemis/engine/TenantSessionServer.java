@@ -44,7 +44,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
      * The user whose session is being created on this thread. Artemis does not pass the user when the new session looks
      * up its dependencies.
      */
-    private final ThreadLocal<@Nullable String> newcomer = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable String> connectingUser = new ThreadLocal<>();
 
     TenantSessionServer(
             BrokerConfiguration configuration,
@@ -72,7 +72,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
 
     @Nullable
     String creatingSessionUser() {
-        return newcomer.get();
+        return connectingUser.get();
     }
 
     @Override
@@ -144,7 +144,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
                 operationContext,
                 prefixes));
         var usage = admission.limits().openSession(connection, callback != null);
-        newcomer.set(username);
+        connectingUser.set(username);
         try {
             return registerNewSession(new TenantSession(
                     unusedSessionName(name),
@@ -170,7 +170,7 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
             usage.close();
             throw e;
         } finally {
-            newcomer.remove();
+            connectingUser.remove();
         }
     }
 
@@ -203,6 +203,6 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
     @Override
     public SecurityStore getSecurityStore() {
         var artemis = super.getSecurityStore();
-        return newcomer.get() == null ? artemis : new SessionSecurityStore(artemis, security);
+        return connectingUser.get() == null ? artemis : new SessionSecurityStore(artemis, security);
     }
 }

@@ -25,7 +25,7 @@ import io.quorummq.core.artemis.queue.trace.QueueTrace;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.paging.ExpiryCandidates;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.MessageEnd;
@@ -116,18 +116,18 @@ public final class GateQueue extends ScheduledMessagesQueue
         this.groups = new OrderedGroups(this, messageReferences, table);
 
         var storage = server.getStorageManager();
-        var places = new QueuePositionJournal(this, storage);
+        var positions = new QueuePositionJournal(this, storage);
         var delays = context.part(DelayEngine.class);
-        this.due = new DueMessages(this, context, delays, places);
+        this.due = new DueMessages(this, context, delays, positions);
         this.gate = new VisibilityGate(
-                this, table, rules, places, context.clock(), context.alarm(server, this, due::release));
+                this, table, rules, positions, context.clock(), context.alarm(server, this, due::release));
         this.leases = new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
         this.purger = new QueuePurger(this, storage, delays, branches, context.unreadableItems());
         var deadLetters = DeadLetters.of(server);
         this.evictor = new MessageEvictor(this, rules, deadLetters, isPausedByEngine);
         this.redelivery = new RedeliveryHandler(this, rules, deadLetters, leases, delays, server, context);
-        this.receiver = new LongPollConsumer(this, server, new BodySizeLimit(context.budget()));
+        this.receiver = new LongPollConsumer(this, server, new ConversionSizeLimit(context.budget()));
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.gate.MessageTransit;
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -39,7 +39,7 @@ public final class LongPollConsumer implements Consumer {
     private final GateQueue queue;
     private final ActiveMQServer server;
     private final LeasedDeliveries deliveries;
-    private final BodySizeLimit sizes;
+    private final ConversionSizeLimit sizes;
     private final Set<PendingReceive<?>> waiting = new LinkedHashSet<>();
     private final List<Served> served = new ArrayList<>();
     /** All requests that have not been completed yet, in any state. */
@@ -51,7 +51,7 @@ public final class LongPollConsumer implements Consumer {
     private boolean closed;
     private volatile boolean engineCloses;
 
-    LongPollConsumer(GateQueue queue, ActiveMQServer server, BodySizeLimit sizes) {
+    LongPollConsumer(GateQueue queue, ActiveMQServer server, ConversionSizeLimit sizes) {
         this.sizes = sizes;
         this.deliveries = new LeasedDeliveries(queue, server);
         this.queue = queue;
@@ -206,7 +206,7 @@ public final class LongPollConsumer implements Consumer {
             if (!next.reading().canRead(ref, sizes)) {
                 return HandleStatus.NO_MATCH;
             }
-            next.take(ref, BodySizeLimit.of(ref.getMessage()));
+            next.take(ref, ConversionSizeLimit.of(ref.getMessage()));
         } catch (Throwable e) {
             // Artemis would remove this consumer. Reading fails again under the lease, where it is logged and counted.
             next.take(ref, 0);

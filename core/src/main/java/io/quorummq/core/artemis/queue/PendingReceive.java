@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.queue.BrokerClosedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ final class PendingReceive<D> {
     }
 
     /** Returns whether the response has no room for more messages. */
-    boolean isFull(BodySizeLimit sizes) {
+    boolean isFull(ConversionSizeLimit sizes) {
         return taken.size() == max || sizes.fillsResponse(takenBytes);
     }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.visibility.Lease;
@@ -16,7 +16,7 @@ public interface ReceivedMessageReader<D> {
     /** The reader for CMQ callers, which skips messages that are too large for a CMQ response. */
     ReceivedMessageReader<Delivery> OF_CMQ = new ReceivedMessageReader<>() {
         @Override
-        public boolean canRead(MessageReference ref, BodySizeLimit sizes) {
+        public boolean canRead(MessageReference ref, ConversionSizeLimit sizes) {
             return sizes.fitsCmq(ref);
         }
 
@@ -29,7 +29,7 @@ public interface ReceivedMessageReader<D> {
     /**
      * Returns whether the message may be taken. If not, it stays in the queue without blocking the messages behind it.
      */
-    boolean canRead(MessageReference ref, BodySizeLimit sizes);
+    boolean canRead(MessageReference ref, ConversionSizeLimit sizes);
 
     /**
      * Returns whether the request accepts another message now. If not, the request waits until delivery is next

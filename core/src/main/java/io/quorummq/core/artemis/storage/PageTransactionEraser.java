@@ -45,11 +45,11 @@ final class PageTransactionEraser {
         try {
             var page = ByteBuffer.allocate(Math.toIntExact(file.size()));
             file.read(page);
-            var places = offsetsOfIds(page, numbers);
-            places.forEach(place -> page.putLong(place, NO_TRANSACTION));
-            while (!places.isEmpty()) {
-                var first = places.first();
-                var together = places.headSet(lastToWriteWith(places) + 1);
+            var offsets = offsetsOfIds(page, numbers);
+            offsets.forEach(offset -> page.putLong(offset, NO_TRANSACTION));
+            while (!offsets.isEmpty()) {
+                var first = offsets.first();
+                var together = offsets.headSet(lastToWriteWith(offsets) + 1);
                 file.position(first);
                 file.writeDirect(page.slice(first, together.last() + Long.BYTES - first), false);
                 together.clear();
@@ -64,19 +64,19 @@ final class PageTransactionEraser {
      * Returns the offset of the last ID that is close enough to the first one, and to those in between, to be rewritten
      * in the same write.
      */
-    private static int lastToWriteWith(SortedSet<Integer> places) {
-        var last = places.first();
-        for (var place : places.headSet(last + WRITE_BYTES_MAX)) {
-            if (place - last > GAP_BYTES_MAX) {
+    private static int lastToWriteWith(SortedSet<Integer> offsets) {
+        var last = offsets.first();
+        for (var offset : offsets.headSet(last + WRITE_BYTES_MAX)) {
+            if (offset - last > GAP_BYTES_MAX) {
                 break;
             }
-            last = place;
+            last = offset;
         }
         return last;
     }
 
     private SortedSet<Integer> offsetsOfIds(ByteBuffer page, BitSet numbers) {
-        var places = new TreeSet<Integer>();
+        var offsets = new TreeSet<Integer>();
         var start = 0;
         for (var number = 0; number < numbers.length(); number++) {
             if (start + HEAD > page.limit()) {
@@ -84,10 +84,10 @@ final class PageTransactionEraser {
                         + ", so its transaction ID cannot be erased");
             }
             if (numbers.get(number)) {
-                places.add(start + HEAD);
+                offsets.add(start + HEAD);
             }
             start += HEAD + page.getInt(start + Byte.BYTES) + TAIL;
         }
-        return places;
+        return offsets;
     }
 }

@@ -209,7 +209,7 @@ final class ConfigurationCheckTest {
         Files.writeString(file, text);
 
         assertThat(BrokerConfiguration.read(file, home).findings())
-                .filteredOn(ConfigFinding::isMistake)
+                .filteredOn(ConfigFinding::isError)
                 .singleElement()
                 .asString()
                 .contains(" line " + line("shop.#.eu"), "# can only be at end of match");

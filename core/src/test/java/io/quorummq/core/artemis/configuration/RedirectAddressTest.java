@@ -38,7 +38,7 @@ final class RedirectAddressTest {
     void otherTextIsAMistake(String address) throws IOException {
         assertThat(check("AMQP", address))
                 .singleElement()
-                .matches(ConfigFinding::isMistake)
+                .matches(ConfigFinding::isError)
                 .asString()
                 .contains("acceptor 'front'", "amqpRedirectAddress is '" + address + "'", "allowed:");
     }

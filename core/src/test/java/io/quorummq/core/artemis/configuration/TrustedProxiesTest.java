@@ -56,7 +56,7 @@ final class TrustedProxiesTest {
     void invalidListIsAMistake(String list) throws IOException {
         assertThat(read(ENABLED + LIST + list).findings())
                 .singleElement()
-                .matches(ConfigFinding::isMistake)
+                .matches(ConfigFinding::isError)
                 .asString()
                 .contains("broker.xml", "acceptor 'front'", "proxyProtocolTrustedSources contains", "allowed:");
     }

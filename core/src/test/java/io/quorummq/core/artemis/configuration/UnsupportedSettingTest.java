@@ -94,7 +94,7 @@ final class UnsupportedSettingTest {
         assertThat(answer.isRefused() ? refused : xml.ignoredElements())
                 .singleElement()
                 .asString()
-                .isEqualTo(xml.file() + " line 2: <" + names[names.length - 1] + ">: " + answer.way());
+                .isEqualTo(xml.file() + " line 2: <" + names[names.length - 1] + ">: " + answer.adviceForXml());
         assertThat(xml.core().getElementsByTagName(path).getLength())
                 .isEqualTo(answer.isRefused() && names.length == 1 ? 1 : 0);
     }
@@ -157,8 +157,8 @@ final class UnsupportedSettingTest {
         var rows = new LinkedHashSet<String>();
         for (var answer : UnsupportedSetting.ALL) {
             var names = answer.elements().stream().map(name -> "`" + name + "`").collect(Collectors.joining(", "));
-            rows.add("| " + names + " | " + (answer.isRefused() ? "refused" : "passed over") + " | " + answer.way()
-                    + " |");
+            rows.add("| " + names + " | " + (answer.isRefused() ? "refused" : "passed over") + " | "
+                    + answer.adviceForXml() + " |");
         }
 
         assertThat(Files.readAllLines(Path.of("..", "docs", "migration", "from-artemis.md")).stream()

@@ -52,55 +52,56 @@ final class BacklogFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
+    public void inject(FaultContext context) throws Exception {
         var pids = new HashMap<LocalNode, Long>();
-        for (var node : ground.cluster().nodes()) {
+        for (var node : context.cluster().nodes()) {
             pids.put(node, node.pid());
         }
-        var disks = DiskUsageSnapshot.of(ground);
-        var waiting = queuedMessages(ground);
-        var sent = ground.acknowledged();
-        ground.pauseConsumers();
+        var disks = DiskUsageSnapshot.of(context);
+        var waiting = queuedMessages(context);
+        var sent = context.acknowledged();
+        context.pauseConsumers();
         int ballast;
         try {
-            ballast = buildBacklog(ground);
+            ballast = buildBacklog(context);
         } finally {
-            ground.resumeConsumers();
+            context.resumeConsumers();
         }
-        var queued = ground.acknowledged() - sent;
-        ground.note("%d sends and %d MB of filler messages accumulated while consumers were paused"
+        var queued = context.acknowledged() - sent;
+        context.note("%d sends and %d MB of filler messages accumulated while consumers were paused"
                 .formatted(queued, ballast));
         var left = waiting + Math.max(LEFT_MIN, queued * LEFT_SHARE_MAX);
-        FaultWaits.until(ground, DRAINED_MAX, "the backlog has not been drained", () -> queuedMessages(ground) <= left);
+        FaultWaits.until(
+                context, DRAINED_MAX, "the backlog has not been drained", () -> queuedMessages(context) <= left);
         requireSameProcesses(pids);
-        disks.awaitReclaimed(ground);
+        disks.awaitReclaimed(context);
     }
 
     /**
      * Adds filler messages, because the regular load would take too long to exceed a heap. Returns the megabytes added.
      */
-    private int buildBacklog(FaultContext ground) throws Exception {
+    private int buildBacklog(FaultContext context) throws Exception {
         var added = 0;
-        try (var ballast = FillerQueue.create(ground)) {
+        try (var ballast = FillerQueue.create(context)) {
             var end = System.nanoTime() + max.toNanos();
-            while (System.nanoTime() < end && hasDiskSpace(ground)) {
+            while (System.nanoTime() < end && hasDiskSpace(context)) {
                 if (added < BALLAST_MEGABYTES_MAX) {
                     ballast.add(BALLAST_MEGABYTES);
                     added += BALLAST_MEGABYTES;
                 } else {
-                    ground.pause(POLL);
+                    context.pause(POLL);
                 }
             }
         }
         return added;
     }
 
-    private static double queuedMessages(FaultContext ground) throws Exception {
-        return ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX).metric(WAITING);
+    private static double queuedMessages(FaultContext context) throws Exception {
+        return context.cluster().awaitLeader(FaultWaits.RECOVERY_MAX).metric(WAITING);
     }
 
-    private static boolean hasDiskSpace(FaultContext ground) {
-        return ground.cluster().nodes().stream()
+    private static boolean hasDiskSpace(FaultContext context) {
+        return context.cluster().nodes().stream()
                 .allMatch(node -> node.data().toFile().getUsableSpace() > FREE_BYTES_MIN);
     }
 

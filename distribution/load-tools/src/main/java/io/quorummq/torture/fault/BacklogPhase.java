@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * @param verb describes the counted messages in progress lines, such as "sent"
  * @param count returns the number of completed messages of a queue
  */
-record BacklogPhase(FaultContext ground, List<BacklogQueue> queues, String verb, ToLongFunction<BacklogQueue> count) {
+record BacklogPhase(FaultContext context, List<BacklogQueue> queues, String verb, ToLongFunction<BacklogQueue> count) {
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
     private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(15);
     private static final Duration POLL = Duration.ofMillis(100);
@@ -30,19 +30,19 @@ record BacklogPhase(FaultContext ground, List<BacklogQueue> queues, String verb,
      */
     void run(BiConsumer<BacklogClients, EntryNodes> start, FaultWaits.Condition check) throws Exception {
         var begun = System.nanoTime();
-        var progress = ProgressReporter.every(PROGRESS_PERIOD, this::state, ground::note);
+        var progress = ProgressReporter.every(PROGRESS_PERIOD, this::state, context::note);
         try (progress) {
-            LeaderClients.run(ground, (leader, isAfterFailover) -> {
+            LeaderClients.run(context, (leader, isAfterFailover) -> {
                 if (isAfterFailover) {
                     queues.forEach(BacklogQueue::allowDuplicates);
                 }
                 try (var clients = new BacklogClients()) {
-                    start.accept(clients, new EntryNodes(ground));
+                    start.accept(clients, new EntryNodes(context));
                     awaitDone(clients, check);
                 }
             });
         }
-        ground.note("%s in %d s"
+        context.note("%s in %d s"
                 .formatted(state(), Duration.ofNanos(System.nanoTime() - begun).toSeconds()));
     }
 
@@ -50,7 +50,7 @@ record BacklogPhase(FaultContext ground, List<BacklogQueue> queues, String verb,
         var last = -1L;
         var lastProgress = System.nanoTime();
         while (true) {
-            ground.cluster().requireAlive();
+            context.cluster().requireAlive();
             var done = done();
             var isDone = check.holds() && done == total();
             clients.throwFirstFailure();
@@ -63,7 +63,7 @@ record BacklogPhase(FaultContext ground, List<BacklogQueue> queues, String verb,
             } else if (System.nanoTime() - lastProgress > STALL_MAX.toNanos()) {
                 throw stalled();
             }
-            ground.pause(POLL);
+            context.pause(POLL);
         }
     }
 

@@ -39,29 +39,29 @@ final class BitFlipFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = FaultTargetRole.FOLLOWER.pickNode(ground);
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var node = FaultTargetRole.FOLLOWER.pickNode(context);
+        context.markDisruption();
         node.kill();
-        var flipped = target.flip(NodeFiles.of(node, ground.shard()), ground.random());
-        ground.note("%s of %s".formatted(flipped, node.label()));
+        var flipped = target.flip(NodeFiles.of(node, context.shard()), context.random());
+        context.note("%s of %s".formatted(flipped, node.label()));
         node.start();
         if (target.preventsStartup()) {
-            requireStartupFailure(ground, node, flipped);
-            ground.awaitService();
-            ReplicaAdmin.replace(ground, node);
+            requireStartupFailure(context, node, flipped);
+            context.awaitService();
+            ReplicaAdmin.replace(context, node);
         } else {
-            ground.awaitService();
-            ground.awaitHealthy();
+            context.awaitService();
+            context.awaitHealthy();
         }
-        ReplicaAdmin.awaitEqual(ground);
-        requireDetected(ground, node, flipped);
-        ground.awaitService();
+        ReplicaAdmin.awaitEqual(context);
+        requireDetected(context, node, flipped);
+        context.awaitService();
     }
 
-    private static void requireStartupFailure(FaultContext ground, LocalNode node, FlippedBit flipped)
+    private static void requireStartupFailure(FaultContext context, LocalNode node, FlippedBit flipped)
             throws Exception {
-        var exitCode = FaultWaits.awaitExit(ground, node, "one bit of its Raft log is corrupt");
+        var exitCode = FaultWaits.awaitExit(context, node, "one bit of its Raft log is corrupt");
         if (exitCode == 0 || !node.recentOutput().contains("quorummq cluster replace")) {
             throw new FaultFailure("%s exited with code %d and did not name the repair command after a flip of %s:%n%s"
                     .formatted(node.label(), exitCode, flipped, node.recentOutput()));
@@ -73,11 +73,11 @@ final class BitFlipFault implements Fault {
      * Fails unless the corruption is detected. Bytes that were overwritten or deleted need not be detected; a deleted
      * file is removed from the disk at the next checkpoint.
      */
-    private static void requireDetected(FaultContext ground, LocalNode node, FlippedBit flipped) throws Exception {
-        if (!FaultWaits.holdsWithin(ground, CHECKPOINT_MAX, () -> isNamed(node, flipped) || !flipped.isStillThere())) {
+    private static void requireDetected(FaultContext context, LocalNode node, FlippedBit flipped) throws Exception {
+        if (!FaultWaits.holdsWithin(context, CHECKPOINT_MAX, () -> isNamed(node, flipped) || !flipped.isStillThere())) {
             throw new FaultFailure("the replicas are reported as equal, but no node detected the flip of " + flipped);
         }
-        ground.note(
+        context.note(
                 isNamed(node, flipped) ? "the corruption was detected" : "the corrupt data was overwritten or deleted");
     }
 

@@ -28,31 +28,31 @@ final class BlockedRelayFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var gateways = new GatewayCheck(ground);
-        ground.markDisruption();
-        for (var node : ground.cluster().nodes()) {
+    public void inject(FaultContext context) throws Exception {
+        var gateways = new GatewayCheck(context);
+        context.markDisruption();
+        for (var node : context.cluster().nodes()) {
             node.network().blockPort(node.socketAddress(Port.RELAY).getPort());
         }
         FaultWaits.require(
-                ground,
-                FaultWaits.WHOLE_MAX,
+                context,
+                FaultWaits.RECOVERY_MAX,
                 () -> "a follower still accepts clients although the relay ports are blocked",
-                () -> ground.cluster().nodes().stream()
-                        .allMatch(node -> leadsAnyShard(ground, node) || GatewayCheck.refuses(node)));
-        ground.markDisruption();
-        ground.awaitService();
+                () -> context.cluster().nodes().stream()
+                        .allMatch(node -> leadsAnyShard(context, node) || GatewayCheck.rejectsConnections(node)));
+        context.markDisruption();
+        context.awaitService();
 
-        ground.markDisruption();
-        for (var node : ground.cluster().nodes()) {
+        context.markDisruption();
+        for (var node : context.cluster().nodes()) {
             node.network().heal();
         }
-        ground.awaitHealthy();
+        context.awaitHealthy();
         gateways.requireAllServe();
-        ground.awaitService();
+        context.awaitService();
     }
 
-    private static boolean leadsAnyShard(FaultContext ground, LocalNode node) {
-        return IntStream.range(0, ground.cluster().shardCount()).anyMatch(node::isLeader);
+    private static boolean leadsAnyShard(FaultContext context, LocalNode node) {
+        return IntStream.range(0, context.cluster().shardCount()).anyMatch(node::isLeader);
     }
 }

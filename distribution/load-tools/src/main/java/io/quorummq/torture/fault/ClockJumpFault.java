@@ -34,19 +34,19 @@ final class ClockJumpFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var role = ground.random().nextBoolean() ? FaultTargetRole.LEADER : FaultTargetRole.FOLLOWER;
-        var node = role.pickNode(ground);
-        var time = ground.randomDuration(MIN, max);
-        ground.note(node.label() + ", " + role.label() + ", for " + time.toMillis() + " ms");
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var role = context.random().nextBoolean() ? FaultTargetRole.LEADER : FaultTargetRole.FOLLOWER;
+        var node = role.pickNode(context);
+        var time = context.randomDuration(MIN, max);
+        context.note(node.label() + ", " + role.label() + ", for " + time.toMillis() + " ms");
+        context.markDisruption();
         node.clock().set(ahead);
-        ground.pause(time);
-        ground.awaitService();
-        ground.markDisruption();
+        context.pause(time);
+        context.awaitService();
+        context.markDisruption();
         node.clock().set(Duration.ZERO);
-        ground.pause(MIN);
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.pause(MIN);
+        context.awaitHealthy();
+        context.awaitService();
     }
 }

@@ -50,13 +50,13 @@ final class ConnectionLeakFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var check = new LeakCheck(ground);
-        ground.markDisruption();
-        LeaderClients.run(ground, (leader, isAfterFailover) -> {
-            for (var node : List.of(leader, FaultTargetRole.FOLLOWER.pickNode(ground))) {
+    public void inject(FaultContext context) throws Exception {
+        var check = new LeakCheck(context);
+        context.markDisruption();
+        LeaderClients.run(context, (leader, isAfterFailover) -> {
+            for (var node : List.of(leader, FaultTargetRole.FOLLOWER.pickNode(context))) {
                 try (var sockets = new UnauthenticatedSockets(node)) {
-                    ground.note(sockets.openUntilLimited());
+                    context.note(sockets.openUntilLimited());
                     check.requireService();
                 }
             }
@@ -64,7 +64,7 @@ final class ConnectionLeakFault implements Fault {
         check.run(CONNECTIONS);
         check.run(SESSIONS);
         check.run(CONSUMERS);
-        try (var admin = new QueueAdmin(ground)) {
+        try (var admin = new QueueAdmin(context)) {
             admin.deleteAll(List.of(QUEUE));
         }
     }

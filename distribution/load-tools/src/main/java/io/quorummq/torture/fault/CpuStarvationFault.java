@@ -49,32 +49,32 @@ final class CpuStarvationFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        awaitWarmUps(ground);
-        var before = terms(ground);
-        ground.markDisruption();
-        ground.cluster().limitProcessors(processors(ground.cluster()));
+    public void inject(FaultContext context) throws Exception {
+        awaitWarmUps(context);
+        var before = terms(context);
+        context.markDisruption();
+        context.cluster().limitProcessors(processors(context.cluster()));
         Duration wait;
         try {
-            ground.sendAtMost(MESSAGES_PER_SECOND);
-            ground.pause(length);
-            wait = ground.longestWait();
+            context.sendAtMost(MESSAGES_PER_SECOND);
+            context.pause(length);
+            wait = context.longestWait();
         } finally {
-            ground.cluster().unlimitProcessors();
-            ground.sendAsUsual();
+            context.cluster().unlimitProcessors();
+            context.sendAsUsual();
         }
-        ground.awaitHealthy();
-        var after = terms(ground);
+        context.awaitHealthy();
+        var after = terms(context);
         var elections = IntStream.range(0, before.size())
                 .mapToLong(shard -> after.get(shard) - before.get(shard))
                 .max()
                 .orElseThrow();
-        ground.note("%d elections; the longest wait was %d ms".formatted(elections, wait.toMillis()));
+        context.note("%d elections; the longest wait was %d ms".formatted(elections, wait.toMillis()));
         if (elections > ELECTIONS_MAX || wait.compareTo(WAIT_MAX) > 0) {
-            ground.reportLimitViolation("%d elections, allowed: %d; a client waited for %d ms, allowed: %d"
+            context.reportLimitViolation("%d elections, allowed: %d; a client waited for %d ms, allowed: %d"
                     .formatted(elections, ELECTIONS_MAX, wait.toMillis(), WAIT_MAX.toMillis()));
         }
-        ground.awaitService();
+        context.awaitService();
     }
 
     /** The limit applies to every three replicas, and shard 0 has one on each node. */
@@ -86,19 +86,19 @@ final class CpuStarvationFault implements Fault {
      * Waits for the warm-ups that nodes run once after startup. They take seconds of CPU time, which in production is
      * the node's own but here would come from the shared limit.
      */
-    private static void awaitWarmUps(FaultContext ground) throws Exception {
-        ground.pause(REHEARSAL_BEGINS);
-        for (var node : ground.cluster().nodes()) {
+    private static void awaitWarmUps(FaultContext context) throws Exception {
+        context.pause(REHEARSAL_BEGINS);
+        for (var node : context.cluster().nodes()) {
             FaultWaits.until(
-                    ground, FaultWaits.WHOLE_MAX, node.label() + " is still warming up", () -> !node.isWarmingUp());
+                    context, FaultWaits.RECOVERY_MAX, node.label() + " is still warming up", () -> !node.isWarmingUp());
         }
     }
 
-    private static List<Long> terms(FaultContext ground) throws Exception {
+    private static List<Long> terms(FaultContext context) throws Exception {
         var terms = new ArrayList<Long>();
-        FaultWaits.until(ground, FaultWaits.WHOLE_MAX, "a node has not reported its term", () -> {
+        FaultWaits.until(context, FaultWaits.RECOVERY_MAX, "a node has not reported its term", () -> {
             try {
-                return terms.addAll(ground.cluster().shards().terms());
+                return terms.addAll(context.cluster().shards().terms());
             } catch (IOException busy) {
                 return false;
             }

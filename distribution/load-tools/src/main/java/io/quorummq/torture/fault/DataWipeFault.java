@@ -33,39 +33,39 @@ final class DataWipeFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = role.pickNode(ground);
-        ground.note("deleting the data of %s".formatted(node.label()));
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var node = role.pickNode(context);
+        context.note("deleting the data of %s".formatted(node.label()));
+        context.markDisruption();
         node.kill();
         ReplicaAdmin.empty(node.data());
-        ground.awaitService();
-        requireRefusal(ground, node);
-        ReplicaAdmin.replace(ground, node);
-        ground.awaitService();
-        ReplicaAdmin.awaitEqual(ground);
-        makeLeader(ground, node);
+        context.awaitService();
+        requireRefusal(context, node);
+        ReplicaAdmin.replace(context, node);
+        context.awaitService();
+        ReplicaAdmin.awaitEqual(context);
+        makeLeader(context, node);
     }
 
     /** The new member need not get the targeted shard back. It then becomes the leader of another one. */
-    private static void makeLeader(FaultContext ground, LocalNode node) throws Exception {
-        var placement = ground.cluster().placement();
-        if (placement.replicasOf(ground.shard()).contains(node)) {
-            LeadershipTransferFault.to(node, ground);
+    private static void makeLeader(FaultContext context, LocalNode node) throws Exception {
+        var placement = context.cluster().placement();
+        if (placement.replicasOf(context.shard()).contains(node)) {
+            LeadershipTransferFault.to(node, context);
             return;
         }
         int shard =
                 placement.snapshot().shardsOn(node.label()).stream().findFirst().orElse(0);
-        ground.note(
-                "%s no longer has shard %d, and becomes the leader of shard %d".formatted(node, ground.shard(), shard));
-        ground.markDisruption();
-        ground.cluster().shards().transfer(shard, node);
-        ground.awaitService();
+        context.note("%s no longer has shard %d, and becomes the leader of shard %d"
+                .formatted(node, context.shard(), shard));
+        context.markDisruption();
+        context.cluster().shards().transfer(shard, node);
+        context.awaitService();
     }
 
-    private static void requireRefusal(FaultContext ground, LocalNode node) throws Exception {
+    private static void requireRefusal(FaultContext context, LocalNode node) throws Exception {
         node.start();
-        var exitCode = FaultWaits.awaitExit(ground, node, "its data was deleted");
+        var exitCode = FaultWaits.awaitExit(context, node, "its data was deleted");
         var command = "quorummq cluster replace " + node.label();
         if (exitCode == 0 || !node.recentOutput().contains(command)) {
             throw new FaultFailure(

@@ -15,12 +15,12 @@ final class DiskFailureExitCheck {
     private DiskFailureExitCheck() {}
 
     /** Waits for the node to exit, and fails unless it has one of the documented exit codes. */
-    static void requireExit(FaultContext ground, LocalNode node, String why) throws Exception {
-        var exitCode = FaultWaits.awaitExit(ground, node, why);
+    static void requireExit(FaultContext context, LocalNode node, String why) throws Exception {
+        var exitCode = FaultWaits.awaitExit(context, node, why);
         if (!EXIT_CODES.contains(exitCode)) {
             throw new FaultFailure("%s exited with code %d instead of one of %s after %s:%n%s"
                     .formatted(node.label(), exitCode, EXIT_CODES, why, node.recentOutput()));
         }
-        ground.note("%s exited with code %d".formatted(node.label(), exitCode));
+        context.note("%s exited with code %d".formatted(node.label(), exitCode));
     }
 }

@@ -25,16 +25,16 @@ final class DiskFailureFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = RandomChoices.one(ground.random(), ground.cluster().nodes());
-        ground.note("the disk of %s fails".formatted(node.label()));
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var node = RandomChoices.one(context.random(), context.cluster().nodes());
+        context.note("the disk of %s fails".formatted(node.label()));
+        context.markDisruption();
         node.disk().fail();
-        DiskFailureExitCheck.requireExit(ground, node, "its disk failed");
-        ground.awaitService();
+        DiskFailureExitCheck.requireExit(context, node, "its disk failed");
+        context.awaitService();
         node.disk().remount();
         node.start();
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
     }
 }

@@ -42,30 +42,30 @@ final class DiskFullFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = role.pickNode(ground);
+    public void inject(FaultContext context) throws Exception {
+        var node = role.pickNode(context);
         var disk = node.disk();
         var pid = node.pid();
-        var full = ground.randomDuration(FULL_MIN, fullMax);
-        ground.note("the disk of %s is full for %d s".formatted(node.label(), full.toSeconds()));
-        ground.markDisruption();
+        var full = context.randomDuration(FULL_MIN, fullMax);
+        context.note("the disk of %s is full for %d s".formatted(node.label(), full.toSeconds()));
+        context.markDisruption();
         try {
             disk.fill();
-            ground.awaitService();
+            context.awaitService();
             var end = System.nanoTime() + full.toNanos();
             while (System.nanoTime() < end) {
                 disk.fill(); // Also fill any space that the node has freed in the meantime.
-                ground.pause(AGAIN);
+                context.pause(AGAIN);
             }
         } finally {
             disk.freeSpace();
         }
-        ground.awaitHealthy();
-        ground.excuseRetainedMessages();
+        context.awaitHealthy();
+        context.excuseRetainedMessages();
         if (!node.isAlive() || node.pid() != pid) {
             throw new FaultFailure(
                     "%s exited, although it must survive a full disk: %s".formatted(node.label(), node.recentOutput()));
         }
-        ground.awaitService();
+        context.awaitService();
     }
 }

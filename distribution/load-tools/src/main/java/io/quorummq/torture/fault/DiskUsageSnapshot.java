@@ -21,22 +21,22 @@ record DiskUsageSnapshot(Map<LocalNode, Long> bytes) {
     }
 
     /** Measures the current disk usage. If the other shards can move between nodes, only the targeted one counts. */
-    static DiskUsageSnapshot of(FaultContext ground) throws IOException {
+    static DiskUsageSnapshot of(FaultContext context) throws IOException {
         var bytes = new HashMap<LocalNode, Long>();
-        var isPartial = ground.cluster().placement().isPartial();
-        for (var node : ground.cluster().nodes()) {
-            bytes.put(node, DirectorySize.of(isPartial ? node.replicaDirectory(ground.shard()) : node.data()));
+        var isPartial = context.cluster().placement().isPartial();
+        for (var node : context.cluster().nodes()) {
+            bytes.put(node, DirectorySize.of(isPartial ? node.replicaDirectory(context.shard()) : node.data()));
         }
         return new DiskUsageSnapshot(bytes);
     }
 
     /** Waits until no node uses much more disk space than in this snapshot, and fails on timeout. */
-    void awaitReclaimed(FaultContext ground) throws Exception {
+    void awaitReclaimed(FaultContext context) throws Exception {
         FaultWaits.until(
-                ground,
+                context,
                 GIVEN_BACK_MAX,
                 "the disk space has not been reclaimed",
-                () -> isMetBy(of(ground), ground.cluster().shardCount()));
+                () -> isMetBy(of(context), context.cluster().shardCount()));
     }
 
     private boolean isMetBy(DiskUsageSnapshot now, int shards) {

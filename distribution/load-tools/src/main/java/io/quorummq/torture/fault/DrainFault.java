@@ -38,11 +38,11 @@ final class DrainFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var changes = new PlacementChanges(ground);
+    public void inject(FaultContext context) throws Exception {
+        var changes = new PlacementChanges(context);
         var node = changes.pickNode();
         changes.drain(node);
         changes.cancelDrain(node);
-        ground.awaitHealthy();
+        context.awaitHealthy();
     }
 }

@@ -45,18 +45,18 @@ final class ElasticFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var cluster = ground.cluster();
-        var changes = new PlacementChanges(ground);
+    public void inject(FaultContext context) throws Exception {
+        var cluster = context.cluster();
+        var changes = new PlacementChanges(context);
         var original = cluster.nodes();
         for (var added = 1; added <= ADDED_NODES; added++) {
             changes.perform(
                     "growing to " + (original.size() + added) + " nodes",
                     () -> cluster.addNode().start());
-            ground.awaitHealthy();
+            context.awaitHealthy();
         }
 
-        var lost = RandomChoices.one(ground.random(), changes.withReplicas(original));
+        var lost = RandomChoices.one(context.random(), changes.withReplicas(original));
         changes.heal(lost, () -> cluster.killForGood(lost));
 
         var drained = changes.pickNode();
@@ -64,6 +64,6 @@ final class ElasticFault implements Fault {
 
         changes.perform("removing " + lost, () -> cluster.removeNode(lost));
         changes.perform("removing " + drained, () -> cluster.removeNode(drained));
-        ground.awaitHealthy();
+        context.awaitHealthy();
     }
 }

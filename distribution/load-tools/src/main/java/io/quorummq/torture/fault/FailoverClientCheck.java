@@ -52,11 +52,11 @@ final class FailoverClientCheck implements AutoCloseable {
     }
 
     /** Fails unless each client resumes within the given time. */
-    void requireFailover(FaultContext ground, Duration max) throws JMSException {
+    void requireFailover(FaultContext context, Duration max) throws JMSException {
         for (var client : clients) {
-            client.requireMessage(ground, max);
+            client.requireMessage(context, max);
             client.sendAgain();
-            client.requireMessage(ground, max);
+            client.requireMessage(context, max);
         }
     }
 
@@ -64,13 +64,13 @@ final class FailoverClientCheck implements AutoCloseable {
      * Checks that an initial connection skips the unreachable host with which the given endpoints begin, and fails if
      * connecting takes longer than the given time.
      */
-    static void requireConnections(FaultContext ground, ClusterEndpoints access, Duration max) throws JMSException {
+    static void requireConnections(FaultContext context, ClusterEndpoints access, Duration max) throws JMSException {
         for (var library : libraries(access).entrySet()) {
             var begun = System.nanoTime();
             connected(library.getValue(), access).close();
             var took = Duration.ofNanos(System.nanoTime() - begun);
             if (took.compareTo(max) > 0) {
-                ground.reportLongOutage("an initial " + library.getKey() + " connection took " + took.toMillis()
+                context.reportLongOutage("an initial " + library.getKey() + " connection took " + took.toMillis()
                         + " ms to skip an unreachable host");
             }
         }
@@ -106,9 +106,9 @@ final class FailoverClientCheck implements AutoCloseable {
             }
         }
 
-        void requireMessage(FaultContext ground, Duration max) throws JMSException {
+        void requireMessage(FaultContext context, Duration max) throws JMSException {
             FaultWaits.awaitMessage(
-                    ground,
+                    context,
                     consumer,
                     max,
                     "a client of queue " + queue + " received no message within " + max.toSeconds()

@@ -52,8 +52,8 @@ public interface Fault {
     }
 
     /** Returns the shards among which the target is chosen, if the fault {@linkplain #targetsAnyShard targets any}. */
-    default List<Integer> targetShards(FaultContext ground) {
-        return ground.loadedShards();
+    default List<Integer> targetShards(FaultContext context) {
+        return context.loadedShards();
     }
 
     /** Returns whether the fault works on the tenant of {@code --spread}. */
@@ -96,5 +96,5 @@ public interface Fault {
      * Injects the fault, waits, repairs it, and returns once the cluster is healthy again. If this method throws, the
      * run ends, so the fault may be left unrepaired.
      */
-    void inject(FaultContext ground) throws Exception;
+    void inject(FaultContext context) throws Exception;
 }

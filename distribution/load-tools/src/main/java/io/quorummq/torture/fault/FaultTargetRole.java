@@ -9,23 +9,23 @@ public enum FaultTargetRole {
     /** The current leader. */
     LEADER {
         @Override
-        public LocalNode pickNode(FaultContext ground) throws InterruptedException {
-            return ground.awaitLeader(LEADER_MAX);
+        public LocalNode pickNode(FaultContext context) throws InterruptedException {
+            return context.awaitLeader(LEADER_MAX);
         }
     },
     /** A randomly chosen follower. */
     FOLLOWER {
         @Override
-        public LocalNode pickNode(FaultContext ground) throws InterruptedException {
-            var others = ground.replicasExcept(LEADER.pickNode(ground));
-            return others.get(ground.random().nextInt(others.size()));
+        public LocalNode pickNode(FaultContext context) throws InterruptedException {
+            var others = context.replicasExcept(LEADER.pickNode(context));
+            return others.get(context.random().nextInt(others.size()));
         }
     };
 
     private static final Duration LEADER_MAX = Duration.ofMinutes(1);
 
     /** Returns a node that currently has this role. */
-    public abstract LocalNode pickNode(FaultContext ground) throws InterruptedException;
+    public abstract LocalNode pickNode(FaultContext context) throws InterruptedException;
 
     /** Returns the role as it appears in the name of a fault. */
     String label() {

@@ -31,13 +31,13 @@ final class FillerQueue implements AutoCloseable {
     }
 
     /** Creates the queue on the targeted shard. */
-    static FillerQueue create(FaultContext ground) throws Exception {
-        return create(ground, ground.loginOn(ground.shard()));
+    static FillerQueue create(FaultContext context) throws Exception {
+        return create(context, context.loginOn(context.shard()));
     }
 
-    static FillerQueue create(FaultContext ground, Credential login) throws Exception {
-        var leader = ground.awaitLeader(FaultWaits.WHOLE_MAX);
-        var ballast = new FillerQueue(ground.cluster().cmq(leader, login), "b".repeat(BODY_BYTES));
+    static FillerQueue create(FaultContext context, Credential login) throws Exception {
+        var leader = context.awaitLeader(FaultWaits.RECOVERY_MAX);
+        var ballast = new FillerQueue(context.cluster().cmq(leader, login), "b".repeat(BODY_BYTES));
         await(ballast.cmq.createQueue(QUEUE, Map.of()));
         return ballast;
     }

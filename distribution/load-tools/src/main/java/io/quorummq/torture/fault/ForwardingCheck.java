@@ -31,8 +31,8 @@ public final class ForwardingCheck implements AutoCloseable {
     }
 
     /** Creates the queues and starts the producer. */
-    public void start(FaultContext ground) throws Exception {
-        try (var admin = new QueueAdmin(ground, login)) {
+    public void start(FaultContext context) throws Exception {
+        try (var admin = new QueueAdmin(context, login)) {
             for (var sequence : sequences) {
                 admin.perform("create " + sequence.queue(), cmq -> cmq.createQueue(sequence.queue(), Map.of()));
             }
@@ -41,23 +41,23 @@ public final class ForwardingCheck implements AutoCloseable {
     }
 
     /** Waits until the producer has had another transaction confirmed, unless it has been stopped. */
-    void awaitService(FaultContext ground) throws Exception {
+    void awaitService(FaultContext context) throws Exception {
         var before = producer.confirmed().length();
         FaultWaits.until(
-                ground,
-                FaultWaits.WHOLE_MAX,
+                context,
+                FaultWaits.RECOVERY_MAX,
                 () -> "a producer on the home shard of tenant %s could not send for %d s; last failure: %s"
-                        .formatted(login.tenant(), FaultWaits.WHOLE_MAX.toSeconds(), producer.lastFailure()),
+                        .formatted(login.tenant(), FaultWaits.RECOVERY_MAX.toSeconds(), producer.lastFailure()),
                 () -> producer.isClosed() || producer.confirmed().length() > before);
     }
 
     /** Fails unless all messages confirmed so far arrive once and in order. The cluster must be healthy. */
-    public void verify(FaultContext ground) throws Exception {
-        awaitService(ground);
+    public void verify(FaultContext context) throws Exception {
+        awaitService(context);
         var due = producer.confirmed();
-        try (var admin = new QueueAdmin(ground, login)) {
+        try (var admin = new QueueAdmin(context, login)) {
             for (var sequence : sequences) {
-                if (!FaultWaits.holdsWithin(ground, ARRIVAL_MAX, () -> {
+                if (!FaultWaits.holdsWithin(context, ARRIVAL_MAX, () -> {
                     var isEmpty = false;
                     while (!isEmpty) {
                         isEmpty = consumeBatch(admin, sequence) < BATCH;

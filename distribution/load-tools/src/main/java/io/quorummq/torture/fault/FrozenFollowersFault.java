@@ -60,31 +60,31 @@ final class FrozenFollowersFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
+    public void inject(FaultContext context) throws Exception {
         // A retry through a paused follower would never reach the leader.
-        try (var guests = clients.join(ground, FaultTargetRole.LEADER.pickNode(ground))) {
-            FaultWaits.until(ground, BUSY_MAX, "some clients have not received a response", guests::areServed);
-            var leader = FaultTargetRole.LEADER.pickNode(ground);
-            var followers = ground.replicasExcept(leader);
-            ground.markDisruption();
+        try (var guests = clients.join(context, FaultTargetRole.LEADER.pickNode(context))) {
+            FaultWaits.until(context, BUSY_MAX, "some clients have not received a response", guests::areServed);
+            var leader = FaultTargetRole.LEADER.pickNode(context);
+            var followers = context.replicasExcept(leader);
+            context.markDisruption();
             for (var follower : followers) {
                 follower.pause();
             }
             var before = guests.repetitions();
-            FaultWaits.holdsWithin(ground, FROZEN_MAX, () -> guests.repetitions() - before >= REPETITIONS);
-            ground.note(leader.label() + " is killed after " + (guests.repetitions() - before) + " retries");
+            FaultWaits.holdsWithin(context, FROZEN_MAX, () -> guests.repetitions() - before >= REPETITIONS);
+            context.note(leader.label() + " is killed after " + (guests.repetitions() - before) + " retries");
             leader.kill();
             for (var follower : followers) {
                 follower.resume();
             }
-            ground.awaitService();
+            context.awaitService();
             leader.start();
-            ground.awaitHealthy();
-            ground.awaitService();
+            context.awaitHealthy();
+            context.awaitService();
         }
     }
 
     private interface TemporaryClientsFactory {
-        TemporaryClients join(FaultContext ground, LocalNode through) throws Exception;
+        TemporaryClients join(FaultContext context, LocalNode through) throws Exception;
     }
 }

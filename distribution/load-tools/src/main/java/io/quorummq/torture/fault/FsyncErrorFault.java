@@ -31,19 +31,19 @@ final class FsyncErrorFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = role.pickNode(ground);
-        ground.note("an fsync of %s fails".formatted(node.label()));
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var node = role.pickNode(context);
+        context.note("an fsync of %s fails".formatted(node.label()));
+        context.markDisruption();
         try {
             node.sync().failOnce();
-            DiskFailureExitCheck.requireExit(ground, node, "an fsync failed");
+            DiskFailureExitCheck.requireExit(context, node, "an fsync failed");
         } finally {
             node.sync().clearFaults();
         }
-        ground.awaitService();
+        context.awaitService();
         node.start();
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
     }
 }

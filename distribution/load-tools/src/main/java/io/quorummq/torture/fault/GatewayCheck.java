@@ -10,13 +10,13 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Checks, in a run of the fault-injection test ({@code quorummq torture}), which nodes accept clients. */
-record GatewayCheck(FaultContext ground) {
+record GatewayCheck(FaultContext context) {
     private static final int CONNECT_MILLIS_MAX = 5000;
 
     /** Fails unless every node is running and soon reports that it is ready. */
     void requireAllReady() throws Exception {
-        for (var node : ground.cluster().nodes()) {
-            FaultWaits.until(ground, FaultWaits.WHOLE_MAX, node.label() + " is not ready", () -> {
+        for (var node : context.cluster().nodes()) {
+            FaultWaits.until(context, FaultWaits.RECOVERY_MAX, node.label() + " is not ready", () -> {
                 node.requireAlive();
                 return node.isReady();
             });
@@ -26,12 +26,12 @@ record GatewayCheck(FaultContext ground) {
     /** Fails unless a core client and an AMQP client can soon log in through every node. */
     void requireAllServe() throws Exception {
         requireAllReady();
-        for (var node : ground.cluster().nodes()) {
+        for (var node : context.cluster().nodes()) {
             for (var protocol : JmsProtocol.values()) {
                 var failure = new AtomicReference<JMSException>();
                 FaultWaits.until(
-                        ground,
-                        FaultWaits.WHOLE_MAX,
+                        context,
+                        FaultWaits.RECOVERY_MAX,
                         () -> "%s does not serve %s clients: %s".formatted(node.label(), protocol, failure.get()),
                         () -> logsIn(protocol, node, failure));
             }
@@ -39,7 +39,7 @@ record GatewayCheck(FaultContext ground) {
     }
 
     private boolean logsIn(JmsProtocol protocol, LocalNode node, AtomicReference<JMSException> failure) {
-        try (var connection = protocol.connect(ground.cluster(), node)) {
+        try (var connection = protocol.connect(context.cluster(), node)) {
             connection.createSession().close();
             return true;
         } catch (JMSException e) {
@@ -51,18 +51,18 @@ record GatewayCheck(FaultContext ground) {
     /** Fails unless the node soon refuses connections, so that its clients try another node. */
     void requireRefusal(LocalNode node, String because) throws Exception {
         FaultWaits.require(
-                ground,
-                FaultWaits.WHOLE_MAX,
+                context,
+                FaultWaits.RECOVERY_MAX,
                 () -> node.label() + " still accepts clients although " + because,
-                () -> refuses(node));
+                () -> rejectsConnections(node));
     }
 
     /** Returns whether the node refuses connections to its core and AMQP ports. */
-    static boolean refuses(LocalNode node) {
-        return refuses(node, Port.CORE) && refuses(node, Port.AMQP);
+    static boolean rejectsConnections(LocalNode node) {
+        return rejectsConnections(node, Port.CORE) && rejectsConnections(node, Port.AMQP);
     }
 
-    private static boolean refuses(LocalNode node, Port port) {
+    private static boolean rejectsConnections(LocalNode node, Port port) {
         try (var socket = new Socket()) {
             socket.connect(node.socketAddress(port), CONNECT_MILLIS_MAX);
             return false;

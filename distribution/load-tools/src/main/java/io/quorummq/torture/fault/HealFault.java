@@ -45,10 +45,10 @@ final class HealFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var changes = new PlacementChanges(ground);
+    public void inject(FaultContext context) throws Exception {
+        var changes = new PlacementChanges(context);
         var node = changes.pickNode();
-        var markers = ground.cluster().placement().snapshot().shardsOn(node.label()).stream()
+        var markers = context.cluster().placement().snapshot().shardsOn(node.label()).stream()
                 .map(shard -> node.replicaDirectory(shard).resolve(MARKER))
                 .toList();
         changes.heal(node, node::kill);
@@ -63,6 +63,6 @@ final class HealFault implements Fault {
                         "%s has not deleted its replaced replica in %s".formatted(node.label(), marker.getParent()));
             }
         }
-        ground.awaitHealthy();
+        context.awaitHealthy();
     }
 }

@@ -20,9 +20,9 @@ final class HeldConnections implements AutoCloseable {
     private final EntryNodes nodes;
     private final List<Connection> connections = new ArrayList<>();
 
-    HeldConnections(FaultContext ground) {
-        this.cluster = ground.cluster();
-        this.nodes = new EntryNodes(ground);
+    HeldConnections(FaultContext context) {
+        this.cluster = context.cluster();
+        this.nodes = new EntryNodes(context);
     }
 
     /** Opens, authenticates and starts a connection. */

@@ -53,29 +53,29 @@ final class InterruptedMoveFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var changes = new PlacementChanges(ground);
+    public void inject(FaultContext context) throws Exception {
+        var changes = new PlacementChanges(context);
         for (var participant : Participant.values()) {
             var drained = changes.pickNode();
-            changes.perform("draining " + drained, () -> drainAndStrike(ground, drained, participant));
+            changes.perform("draining " + drained, () -> drainAndStrike(context, drained, participant));
             changes.cancelDrain(drained);
-            ground.awaitHealthy();
+            context.awaitHealthy();
         }
     }
 
-    private void drainAndStrike(FaultContext ground, LocalNode drained, Participant participant) throws Exception {
-        var losesPower = ground.random().nextBoolean();
-        var delay = ground.randomDuration(Duration.ZERO, DELAY_MAX);
-        ground.cluster().placement().drain(drained);
-        var found = awaitMove(ground, drained, participant);
+    private void drainAndStrike(FaultContext context, LocalNode drained, Participant participant) throws Exception {
+        var losesPower = context.random().nextBoolean();
+        var delay = context.randomDuration(Duration.ZERO, DELAY_MAX);
+        context.cluster().placement().drain(drained);
+        var found = awaitMove(context, drained, participant);
         if (found.isEmpty()) {
-            ground.note("the moves had ended before one could be interrupted");
+            context.note("the moves had ended before one could be interrupted");
             missed++;
             return;
         }
         var victim = found.get();
-        ground.pause(delay);
-        ground.markDisruption();
+        context.pause(delay);
+        context.markDisruption();
         if (losesPower) {
             PowerCutFault.cutPower(List.of(victim));
             victim.disk().remount();
@@ -83,21 +83,21 @@ final class InterruptedMoveFault implements Fault {
             victim.kill();
         }
         interrupted++;
-        ground.note("%s, %s, %s %d ms after a move was seen"
+        context.note("%s, %s, %s %d ms after a move was seen"
                 .formatted(
                         victim, participant.description, losesPower ? "lost power" : "was killed", delay.toMillis()));
-        ground.markDisruption();
-        ground.awaitService();
-        ground.markDisruption();
+        context.markDisruption();
+        context.awaitService();
+        context.markDisruption();
         victim.start();
     }
 
     /** Returns the participant of a running move, or empty if the node has been drained without one being seen. */
-    private static Optional<LocalNode> awaitMove(FaultContext ground, LocalNode drained, Participant participant)
+    private static Optional<LocalNode> awaitMove(FaultContext context, LocalNode drained, Participant participant)
             throws Exception {
         var victims = new ArrayList<String>();
-        FaultWaits.until(ground, FaultWaits.WHOLE_MAX, "no replica has begun to leave " + drained, () -> {
-            var snapshot = ground.cluster().placement().snapshot();
+        FaultWaits.until(context, FaultWaits.RECOVERY_MAX, "no replica has begun to leave " + drained, () -> {
+            var snapshot = context.cluster().placement().snapshot();
             var remaining = snapshot.shardsOn(drained.label());
             snapshot.status().running().stream()
                     .filter(move -> drained.label().equals(move.from()) && remaining.contains(move.shard()))
@@ -105,7 +105,7 @@ final class InterruptedMoveFault implements Fault {
                     .forEach(victims::add);
             return !victims.isEmpty() || remaining.isEmpty();
         });
-        return victims.stream().findFirst().map(ground.cluster()::node);
+        return victims.stream().findFirst().map(context.cluster()::node);
     }
 
     @Override

@@ -43,22 +43,22 @@ final class InterruptedSplit {
     }
 
     /** Returns the number of the next split, or skips it if the cluster has no room for another shard. */
-    OptionalLong nextNumber(FaultContext ground) throws IOException, InterruptedException {
-        var shards = ground.cluster().shardCount();
-        var last = ground.cluster().shards().list().split();
+    OptionalLong nextNumber(FaultContext context) throws IOException, InterruptedException {
+        var shards = context.cluster().shardCount();
+        var last = context.cluster().shards().list().split();
         var number = last == null ? 1 : last.number() + 1;
-        var heap = (long) ground.cluster().nodes().get(0).metric("jvm_memory_max_bytes{area=\"heap\"");
+        var heap = (long) context.cluster().nodes().get(0).metric("jvm_memory_max_bytes{area=\"heap\"");
         if (shards >= SHARDS_MAX || number > SPLITS_MAX || heap / (shards + 1) < HEAP_BYTES_PER_SHARD_MIN) {
             skip(
-                    ground,
+                    context,
                     "after %d splits, with %d shards on a heap of %d MB".formatted(number - 1, shards, heap >> 20));
             return OptionalLong.empty();
         }
         return OptionalLong.of(number);
     }
 
-    void skip(FaultContext ground, String reason) {
-        ground.note("skipped " + reason);
+    void skip(FaultContext context, String reason) {
+        context.note("skipped " + reason);
         skipped++;
     }
 
@@ -67,68 +67,68 @@ final class InterruptedSplit {
      *
      * @param options further options of {@code shard split}
      */
-    SplitStatus run(FaultContext ground, long number, FaultTargetRole role, String tenant, String... options)
+    SplitStatus run(FaultContext context, long number, FaultTargetRole role, String tenant, String... options)
             throws Exception {
         var words = Stream.concat(Stream.of("shard", "split", "--tenant=" + tenant), Stream.of(options));
-        var split = interrupt(ground, plan(ground, number, tenant), role, words.toArray(String[]::new));
+        var split = interrupt(context, plan(context, number, tenant), role, words.toArray(String[]::new));
         if (split.step() == SplitStep.FINISHED) {
             finished++;
-            ground.note("moved to shard " + split.target());
+            context.note("moved to shard " + split.target());
         } else {
             cancelled++;
-            ground.note("cancelled: " + split.reason());
+            context.note("cancelled: " + split.reason());
         }
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
         return split;
     }
 
-    private static SplitMoment.Plan plan(FaultContext ground, long number, String tenant) throws InterruptedException {
-        var leader = FaultTargetRole.LEADER.pickNode(ground);
-        var replicas = ground.cluster().placement().replicasOf(ground.shard());
+    private static SplitMoment.Plan plan(FaultContext context, long number, String tenant) throws InterruptedException {
+        var leader = FaultTargetRole.LEADER.pickNode(context);
+        var replicas = context.cluster().placement().replicasOf(context.shard());
         // Only the nodes that get the new shard copy files. If the source has more replicas, its leader may not.
         var copiers = replicas.size() > PlacementSnapshot.REPLICAS ? replicas : List.of(leader);
-        return new SplitMoment.Plan(number, tenant, ground.shard(), leader, copiers);
+        return new SplitMoment.Plan(number, tenant, context.shard(), leader, copiers);
     }
 
     /** Runs the split, strikes, restarts the victim, and returns how the split has ended. */
-    private SplitStatus interrupt(FaultContext ground, SplitMoment.Plan plan, FaultTargetRole role, String... words)
+    private SplitStatus interrupt(FaultContext context, SplitMoment.Plan plan, FaultTargetRole role, String... words)
             throws Exception {
         var reached = new LinkedHashMap<LocalNode, FaultWaits.Condition>();
-        for (var node : ground.cluster().placement().replicasOf(plan.source())) {
+        for (var node : context.cluster().placement().replicasOf(plan.source())) {
             reached.put(node, moment.reachedAsLeader(node, plan));
         }
-        var losesPower = ground.random().nextBoolean();
-        var delay = ground.randomDuration(Duration.ZERO, DELAY_MAX);
-        ground.markDisruption();
+        var losesPower = context.random().nextBoolean();
+        var delay = context.randomDuration(Duration.ZERO, DELAY_MAX);
+        context.markDisruption();
         var command = ReplicaAdmin.startCommand(plan.firstLeader(), words);
-        var leader = awaitStep(ground, reached, command);
+        var leader = awaitStep(context, reached, command);
         var victim = role == FaultTargetRole.LEADER
                 ? leader
                 : RandomChoices.one(
-                        ground.random(),
+                        context.random(),
                         reached.keySet().stream().filter(node -> node != leader).toList());
-        ground.pause(delay);
+        context.pause(delay);
         if (losesPower) {
             PowerCutFault.cutPower(List.of(victim));
             victim.disk().remount();
         } else {
             victim.kill();
         }
-        ground.note("%s %s %d ms into the step"
+        context.note("%s %s %d ms into the step"
                 .formatted(victim.label(), losesPower ? "lost power" : "was killed", delay.toMillis()));
         // The remaining nodes must serve all tenants without the victim.
-        ground.markDisruption();
-        ground.awaitService();
+        context.markDisruption();
+        context.awaitService();
         victim.start();
-        ground.awaitHealthy();
+        context.awaitHealthy();
         command.get();
-        return awaitEnd(ground, plan);
+        return awaitEnd(context, plan);
     }
 
     /** Returns the node that reaches the step as the leader. */
     private LocalNode awaitStep(
-            FaultContext ground,
+            FaultContext context,
             Map<LocalNode, FaultWaits.Condition> reached,
             CompletableFuture<NodeCommandResult> command)
             throws Exception {
@@ -143,18 +143,18 @@ final class InterruptedSplit {
             if (hasEnded) {
                 throw new FaultFailure("shard split ended before the step " + moment.label() + ": " + command.get());
             }
-            ground.pause(POLL);
+            context.pause(POLL);
         }
         throw new FaultFailure(
                 "the split has not reached the step %s after %d s".formatted(moment.label(), STEP_MAX.toSeconds()));
     }
 
-    private static SplitStatus awaitEnd(FaultContext ground, SplitMoment.Plan plan) throws Exception {
+    private static SplitStatus awaitEnd(FaultContext context, SplitMoment.Plan plan) throws Exception {
         var last = new AtomicReference<@Nullable SplitStatus>();
         Supplier<String> late =
                 () -> "the split has not ended after %d s: %s".formatted(STEP_MAX.toSeconds(), last.get());
-        FaultWaits.until(ground, STEP_MAX, late, () -> {
-            var split = ground.cluster().shards().list().split();
+        FaultWaits.until(context, STEP_MAX, late, () -> {
+            var split = context.cluster().shards().list().split();
             last.set(split);
             return split != null
                     && split.number() == plan.number()

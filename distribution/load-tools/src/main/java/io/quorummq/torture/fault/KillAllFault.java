@@ -22,11 +22,11 @@ final class KillAllFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        ground.markDisruption();
-        ground.cluster().killAll();
-        ground.cluster().startAll();
-        ground.awaitHealthy();
-        ground.awaitService();
+    public void inject(FaultContext context) throws Exception {
+        context.markDisruption();
+        context.cluster().killAll();
+        context.cluster().startAll();
+        context.awaitHealthy();
+        context.awaitService();
     }
 }

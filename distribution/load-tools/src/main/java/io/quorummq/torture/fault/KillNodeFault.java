@@ -37,20 +37,20 @@ final class KillNodeFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = role.pickNode(ground);
-        var closed = ground.closedConnections();
-        ground.note(node.label());
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var node = role.pickNode(context);
+        var closed = context.closedConnections();
+        context.note(node.label());
+        context.markDisruption();
         node.kill();
-        ground.awaitService();
-        ground.pause(ground.randomDuration(Duration.ZERO, AWAY_MAX));
+        context.awaitService();
+        context.pause(context.randomDuration(Duration.ZERO, AWAY_MAX));
         node.start();
-        ground.awaitHealthy();
-        ground.awaitService();
-        if (ground.closedConnections() != closed) {
+        context.awaitHealthy();
+        context.awaitService();
+        if (context.closedConnections() != closed) {
             throw new FaultFailure("a JMS connection was closed instead of failing over when %s was killed: %s"
-                    .formatted(node.label(), String.join("; ", ground.lastClosedConnections())));
+                    .formatted(node.label(), String.join("; ", context.lastClosedConnections())));
         }
     }
 }

@@ -48,65 +48,66 @@ final class KillShardLeaderFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var victim = FaultTargetRole.LEADER.pickNode(ground);
-        var survivors =
-                ground.cluster().nodes().stream().filter(node -> node != victim).toList();
+    public void inject(FaultContext context) throws Exception {
+        var victim = FaultTargetRole.LEADER.pickNode(context);
+        var survivors = context.cluster().nodes().stream()
+                .filter(node -> node != victim)
+                .toList();
         var probes = new TreeMap<Integer, SendProbe>();
         try {
-            for (var shard : shardsLedElsewhere(ground, victim)) {
-                probes.put(shard, new SendProbe(ground.cluster(), survivors, ground.loginOn(shard)));
+            for (var shard : shardsLedElsewhere(context, victim)) {
+                probes.put(shard, new SendProbe(context.cluster(), survivors, context.loginOn(shard)));
             }
-            FaultWaits.awaitProbes(ground, probes.values());
+            FaultWaits.awaitProbes(context, probes.values());
             probes.values().forEach(SendProbe::reset);
-            ground.note(victim.label());
-            ground.markDisruption();
+            context.note(victim.label());
+            context.markDisruption();
             victim.kill();
-            ground.awaitService();
-            FaultWaits.awaitProbes(ground, probes.values());
-            probes.forEach((shard, probe) -> record(ground, shard, probe));
+            context.awaitService();
+            FaultWaits.awaitProbes(context, probes.values());
+            probes.forEach((shard, probe) -> record(context, shard, probe));
         } finally {
             probes.values().forEach(SendProbe::close);
         }
         victim.start();
-        ground.awaitHealthy();
+        context.awaitHealthy();
         for (var shard : probes.keySet()) {
-            try (var admin = new QueueAdmin(ground, ground.loginOn(shard))) {
+            try (var admin = new QueueAdmin(context, context.loginOn(shard))) {
                 admin.deleteAll(List.of(SendProbe.QUEUE));
             }
         }
-        ground.awaitService();
+        context.awaitService();
     }
 
     /** Returns the shards that the victim does not lead. If earlier faults have left it with all, one is moved. */
-    private static List<Integer> shardsLedElsewhere(FaultContext ground, LocalNode victim) throws Exception {
-        var others = ground.loadedShards().stream()
-                .filter(shard -> shard != ground.shard())
+    private static List<Integer> shardsLedElsewhere(FaultContext context, LocalNode victim) throws Exception {
+        var others = context.loadedShards().stream()
+                .filter(shard -> shard != context.shard())
                 .toList();
         var elsewhere = others.stream().filter(shard -> !victim.isLeader(shard)).toList();
         if (!elsewhere.isEmpty()) {
             return elsewhere;
         }
         int moved = others.get(0);
-        var followers = ground.cluster().placement().replicasOf(moved).stream()
+        var followers = context.cluster().placement().replicasOf(moved).stream()
                 .filter(node -> node != victim)
                 .toList();
-        ground.markDisruption();
-        ground.cluster().shards().transfer(moved, RandomChoices.one(ground.random(), followers));
-        ground.markDisruption();
-        ground.awaitService();
+        context.markDisruption();
+        context.cluster().shards().transfer(moved, RandomChoices.one(context.random(), followers));
+        context.markDisruption();
+        context.awaitService();
         return List.of(moved);
     }
 
-    private void record(FaultContext ground, int shard, SendProbe probe) {
+    private void record(FaultContext context, int shard, SendProbe probe) {
         var gap = probe.longestGap();
         observed++;
         failures += probe.failures();
         longestGap = gap.compareTo(longestGap) > 0 ? gap : longestGap;
-        ground.note("shard %d, whose leader survived: at most %d ms between confirmations, %d failed sends"
+        context.note("shard %d, whose leader survived: at most %d ms between confirmations, %d failed sends"
                 .formatted(shard, gap.toMillis(), probe.failures()));
         if (gap.compareTo(GAP_MAX) > 0) {
-            ground.reportLimitViolation("shard %d stalled for %d ms although its leader survived, allowed: %d"
+            context.reportLimitViolation("shard %d stalled for %d ms although its leader survived, allowed: %d"
                     .formatted(shard, gap.toMillis(), GAP_MAX.toMillis()));
         }
     }

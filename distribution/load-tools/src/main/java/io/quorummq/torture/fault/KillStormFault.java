@@ -38,22 +38,22 @@ final class KillStormFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var nodes = ground.cluster().nodes();
+    public void inject(FaultContext context) throws Exception {
+        var nodes = context.cluster().nodes();
         var kills = 0;
         var passed = Duration.ZERO;
         while (passed.compareTo(length) < 0) {
-            ground.markDisruption();
-            kills += toggle(nodes.get(ground.random().nextInt(nodes.size())));
-            var calm = ground.randomDuration(CALM_MIN, CALM_MAX);
-            ground.pause(calm);
+            context.markDisruption();
+            kills += toggle(nodes.get(context.random().nextInt(nodes.size())));
+            var calm = context.randomDuration(CALM_MIN, CALM_MAX);
+            context.pause(calm);
             passed = passed.plus(calm);
         }
-        ground.note(kills + " kills");
-        ground.markDisruption();
-        ground.cluster().startAll();
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.note(kills + " kills");
+        context.markDisruption();
+        context.cluster().startAll();
+        context.awaitHealthy();
+        context.awaitService();
     }
 
     private static int toggle(LocalNode node) throws IOException {

@@ -21,34 +21,34 @@ final class LeaderClients {
      * Runs the clients. Fails if an attempt throws a {@link FaultFailure}, or any other exception that is not explained
      * by a leader change.
      */
-    static void run(FaultContext ground, Attempt attempt) throws Exception {
+    static void run(FaultContext context, Attempt attempt) throws Exception {
         for (var failovers = 0; ; failovers++) {
-            var leader = ground.awaitLeader(LEADER_MAX);
-            var term = term(ground, leader);
+            var leader = context.awaitLeader(LEADER_MAX);
+            var term = term(context, leader);
             try {
                 attempt.run(leader, failovers > 0);
                 return;
             } catch (FaultFailure | ClusterFailure | InterruptedException e) {
                 throw e;
             } catch (Exception e) {
-                if (failovers == FAILOVERS_MAX || !hasEnded(ground, term)) {
+                if (failovers == FAILOVERS_MAX || !hasEnded(context, term)) {
                     throw new FaultFailure("a client failed with " + e);
                 }
-                ground.note("the leader changed; continuing on the new leader");
+                context.note("the leader changed; continuing on the new leader");
             }
         }
     }
 
     /** Returns whether a leader of another term appears within a few seconds. */
-    static boolean hasEnded(FaultContext ground, long term) throws Exception {
-        return FaultWaits.holdsWithin(ground, ELECTION_MAX, () -> {
-            ground.cluster().requireAlive();
-            return term(ground, ground.awaitLeader(LEADER_MAX)) != term;
+    static boolean hasEnded(FaultContext context, long term) throws Exception {
+        return FaultWaits.holdsWithin(context, ELECTION_MAX, () -> {
+            context.cluster().requireAlive();
+            return term(context, context.awaitLeader(LEADER_MAX)) != term;
         });
     }
 
-    static long term(FaultContext ground, LocalNode node) throws IOException {
-        return node.metrics().term(ground.shard());
+    static long term(FaultContext context, LocalNode node) throws IOException {
+        return node.metrics().term(context.shard());
     }
 
     /** The work that the clients perform against one leader. */

@@ -32,39 +32,39 @@ final class LeadershipTransferFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        to(FaultTargetRole.FOLLOWER.pickNode(ground), ground);
+    public void inject(FaultContext context) throws Exception {
+        to(FaultTargetRole.FOLLOWER.pickNode(context), context);
     }
 
     /**
      * Transfers leadership to the given node, unless it is already the leader. A transfer is an election, which the
      * node can lose on a busy machine, so it is repeated as an operator would. A rejected command fails at once.
      */
-    static void to(LocalNode next, FaultContext ground) throws Exception {
+    static void to(LocalNode next, FaultContext context) throws Exception {
         for (var attempt = 1; ; attempt++) {
-            var leader = FaultTargetRole.LEADER.pickNode(ground);
+            var leader = FaultTargetRole.LEADER.pickNode(context);
             if (leader == next) {
                 return;
             }
-            var term = LeaderClients.term(ground, leader);
-            ground.note(leader.label() + " to " + next.label());
-            ground.markPlannedStop(shard -> shard == ground.shard());
-            var outcome =
-                    ground.cluster().command(leader, "cluster", "transfer", next.label(), "--shard=" + ground.shard());
+            var term = LeaderClients.term(context, leader);
+            context.note(leader.label() + " to " + next.label());
+            context.markPlannedStop(shard -> shard == context.shard());
+            var outcome = context.cluster()
+                    .command(leader, "cluster", "transfer", next.label(), "--shard=" + context.shard());
             if (outcome.isSuccess()) {
-                ground.cluster().awaitOtherLeader(ground.shard(), leader, LEADER_MAX);
-                ground.awaitHealthy();
-                ground.awaitService();
+                context.cluster().awaitOtherLeader(context.shard(), leader, LEADER_MAX);
+                context.awaitHealthy();
+                context.awaitService();
                 return;
             }
             var failure = "cluster transfer " + next.label() + ": exit code " + outcome.exitCode() + ": "
                     + (outcome.out() + outcome.err()).strip();
-            if (attempt == ATTEMPTS_MAX || !LeaderClients.hasEnded(ground, term)) {
+            if (attempt == ATTEMPTS_MAX || !LeaderClients.hasEnded(context, term)) {
                 throw new FaultFailure(failure);
             }
-            ground.note("the transfer will be repeated: " + failure);
-            ground.awaitHealthy();
-            ground.awaitService();
+            context.note("the transfer will be repeated: " + failure);
+            context.awaitHealthy();
+            context.awaitService();
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  * Checks, in a run of the fault-injection test ({@code quorummq torture}), that a broker limit stops a client that
  * leaks resources such as sessions while other clients are served, and that the broker releases what was leaked.
  */
-record LeakCheck(FaultContext ground) {
+record LeakCheck(FaultContext context) {
     /** Caches may stay filled, above all the newest segments of the Raft log. */
     private static final long HEAP_SLACK_BYTES = 96L << 20;
 
@@ -30,18 +30,18 @@ record LeakCheck(FaultContext ground) {
      * @param cleanUp deletes the resources that outlive the client's connections
      */
     void run(ResourceLeak leak, CleanUp cleanUp) throws Exception {
-        ground.markDisruption();
-        LeaderClients.run(ground, (leader, isAfterFailover) -> {
+        context.markDisruption();
+        LeaderClients.run(context, (leader, isAfterFailover) -> {
             if (isAfterFailover) {
                 cleanUp.run();
             }
             var before = LiveHeap.of(leader);
             var heapsBefore = new ArrayList<>(List.of(before));
-            for (var follower : ground.cluster().followers()) {
+            for (var follower : context.cluster().followers()) {
                 heapsBefore.add(LiveHeap.of(follower));
             }
             var usedBefore = used(leader, leak);
-            try (var client = new LeakingClient(ground, leak)) {
+            try (var client = new LeakingClient(context, leak)) {
                 client.acquireUntilRejected();
                 if (used(leader, leak) <= usedBefore + USED_SLACK) {
                     throw new FaultFailure(
@@ -49,7 +49,7 @@ record LeakCheck(FaultContext ground) {
                                             + " should have risen further")
                                     .formatted(client.acquired(), leak.what(), used(leader, leak), leak.brokerLimit()));
                 }
-                ground.note("%d %s, then rejected by %s; live heap of the leader: %d MB, %d MB before"
+                context.note("%d %s, then rejected by %s; live heap of the leader: %d MB, %d MB before"
                         .formatted(
                                 client.acquired(),
                                 leak.what(),
@@ -60,18 +60,18 @@ record LeakCheck(FaultContext ground) {
             }
             cleanUp.run();
             FaultWaits.until(
-                    ground,
+                    context,
                     RELEASE_MAX,
                     "the " + leak.what() + " still count against " + leak.brokerLimit(),
                     () -> used(leader, leak) <= usedBefore + USED_SLACK);
             for (var heap : heapsBefore) {
                 FaultWaits.until(
-                        ground,
+                        context,
                         RELEASE_MAX,
                         heap.node().label() + " has not released the heap used by the " + leak.what(),
                         () -> LiveHeap.of(heap.node()).bytes() < heap.bytes() + HEAP_SLACK_BYTES);
             }
-            new GatewayCheck(ground).requireAllServe();
+            new GatewayCheck(context).requireAllServe();
         });
     }
 
@@ -81,9 +81,9 @@ record LeakCheck(FaultContext ground) {
 
     /** Fails unless every protocol has a send acknowledged from now on, and every node is ready. */
     void requireService() throws Exception {
-        ground.markDisruption();
-        ground.awaitService();
-        new GatewayCheck(ground).requireAllReady();
+        context.markDisruption();
+        context.awaitService();
+        new GatewayCheck(context).requireAllReady();
     }
 
     /** See {@link #run(ResourceLeak, CleanUp)}. */

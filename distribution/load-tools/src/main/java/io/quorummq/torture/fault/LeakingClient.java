@@ -20,8 +20,8 @@ final class LeakingClient implements AutoCloseable {
     private final long deadline = System.nanoTime() + LEAK_MAX.toNanos();
     private long acquired;
 
-    LeakingClient(FaultContext ground, ResourceLeak leak) {
-        this.connections = new HeldConnections(ground);
+    LeakingClient(FaultContext context, ResourceLeak leak) {
+        this.connections = new HeldConnections(context);
         this.leak = leak;
     }
 

@@ -38,19 +38,19 @@ final class LossyNetworkFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var percent = ground.random().nextInt(1, PERCENT_MAX + 1);
-        var time = ground.randomDuration(MIN, max);
-        ground.note(percent + " % for " + time.toMillis() + " ms");
-        ground.markDisruption();
-        for (var node : ground.cluster().nodes()) {
+    public void inject(FaultContext context) throws Exception {
+        var percent = context.random().nextInt(1, PERCENT_MAX + 1);
+        var time = context.randomDuration(MIN, max);
+        context.note(percent + " % for " + time.toMillis() + " ms");
+        context.markDisruption();
+        for (var node : context.cluster().nodes()) {
             node.network().loss(percent);
         }
-        ground.pause(time);
-        for (var node : ground.cluster().nodes()) {
+        context.pause(time);
+        for (var node : context.cluster().nodes()) {
             node.network().endLoss();
         }
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
     }
 }

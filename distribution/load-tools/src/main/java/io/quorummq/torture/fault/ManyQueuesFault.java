@@ -63,35 +63,35 @@ final class ManyQueuesFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        requireDiskSpace(ground);
-        var disks = DiskUsageSnapshot.of(ground);
-        var queues = BacklogQueue.allOf(size, ground.random());
-        ground.note("%d queues of %d messages with bodies of %s bytes, %d MB in total"
+    public void inject(FaultContext context) throws Exception {
+        requireDiskSpace(context);
+        var disks = DiskUsageSnapshot.of(context);
+        var queues = BacklogQueue.allOf(size, context.random());
+        context.note("%d queues of %d messages with bodies of %s bytes, %d MB in total"
                 .formatted(size.queues(), size.messagesPerQueue(), size.bodyBytes(), size.bytes() >> 20));
-        ground.markDisruption();
-        fill(ground, queues);
-        ground.awaitService();
-        reportHeap(ground, "with the backlog");
+        context.markDisruption();
+        fill(context, queues);
+        context.awaitService();
+        reportHeap(context, "with the backlog");
 
-        killLeader(ground);
-        reportHeap(ground, "after the leader was killed");
-        killAll(ground);
-        reportHeap(ground, "after all nodes were killed");
+        killLeader(context);
+        reportHeap(context, "after the leader was killed");
+        killAll(context);
+        reportHeap(context, "after all nodes were killed");
 
-        try (var admin = new QueueAdmin(ground)) {
-            ground.markDisruption();
-            drain(ground, admin, queues);
-            ground.awaitService();
+        try (var admin = new QueueAdmin(context)) {
+            context.markDisruption();
+            drain(context, admin, queues);
+            context.awaitService();
             admin.deleteAll(queues.stream().map(BacklogQueue::name).toList());
         }
-        new GatewayCheck(ground).requireAllServe();
-        disks.awaitReclaimed(ground);
+        new GatewayCheck(context).requireAllServe();
+        disks.awaitReclaimed(context);
     }
 
-    private void requireDiskSpace(FaultContext ground) throws IOException {
+    private void requireDiskSpace(FaultContext context) throws IOException {
         var needed = new HashMap<FileStore, Long>();
-        for (var node : ground.cluster().nodes()) {
+        for (var node : context.cluster().nodes()) {
             var disk = Files.getFileStore(node.data());
             var bytes = needed.merge(disk, size.bytes(), Long::sum);
             if (bytes > disk.getUsableSpace()) {
@@ -101,55 +101,55 @@ final class ManyQueuesFault implements Fault {
         }
     }
 
-    private void fill(FaultContext ground, List<BacklogQueue> queues) throws Exception {
+    private void fill(FaultContext context, List<BacklogQueue> queues) throws Exception {
         var shares = split(queues, number -> number % PRODUCER_CONNECTIONS);
-        new BacklogPhase(ground, queues, "sent", BacklogQueue::confirmed)
+        new BacklogPhase(context, queues, "sent", BacklogQueue::confirmed)
                 .run(
                         (clients, nodes) -> shares.forEach(share -> {
                             var protocol = JmsProtocol.alternating(share.get(0).number());
                             var node = nodes.next();
                             clients.start(
-                                    () -> protocol.connect(ground.cluster(), node),
+                                    () -> protocol.connect(context.cluster(), node),
                                     new BacklogProducer(clients, share, size));
                         }),
                         () -> true);
     }
 
-    private static void killLeader(FaultContext ground) throws Exception {
-        var leader = ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX);
-        ground.note("killing the leader " + leader.label());
-        ground.markDisruption();
+    private static void killLeader(FaultContext context) throws Exception {
+        var leader = context.cluster().awaitLeader(FaultWaits.RECOVERY_MAX);
+        context.note("killing the leader " + leader.label());
+        context.markDisruption();
         leader.kill();
-        var survivors = ground.cluster().nodes().stream()
+        var survivors = context.cluster().nodes().stream()
                 .filter(node -> !node.equals(leader))
                 .toList();
-        FaultWaits.until(ground, RECOVERY_MAX, "there is no new leader", () -> {
+        FaultWaits.until(context, RECOVERY_MAX, "there is no new leader", () -> {
             survivors.forEach(LocalNode::requireAlive);
-            return ground.cluster().leader().isPresent();
+            return context.cluster().leader().isPresent();
         });
-        ground.awaitService();
+        context.awaitService();
         leader.start();
-        ground.cluster().awaitHealthy(RECOVERY_MAX);
+        context.cluster().awaitHealthy(RECOVERY_MAX);
     }
 
-    private static void killAll(FaultContext ground) throws Exception {
-        ground.note("killing all nodes");
-        ground.cluster().requireAlive();
-        ground.markDisruption();
-        ground.cluster().killAll();
-        ground.cluster().startAll();
-        ground.cluster().awaitHealthy(RECOVERY_MAX);
-        ground.awaitService();
+    private static void killAll(FaultContext context) throws Exception {
+        context.note("killing all nodes");
+        context.cluster().requireAlive();
+        context.markDisruption();
+        context.cluster().killAll();
+        context.cluster().startAll();
+        context.cluster().awaitHealthy(RECOVERY_MAX);
+        context.awaitService();
     }
 
     /**
      * Drains the queues. They are assigned to connections in pairs, so that each protocol receives messages sent over
      * both protocols.
      */
-    private void drain(FaultContext ground, QueueAdmin admin, List<BacklogQueue> queues) throws Exception {
+    private void drain(FaultContext context, QueueAdmin admin, List<BacklogQueue> queues) throws Exception {
         var connections = Math.max(2, 1 + (queues.size() - 1) / CONSUMERS_PER_CONNECTION_MAX);
         var shares = split(queues, number -> number / 2 % connections);
-        var phase = new BacklogPhase(ground, queues, "received in order", BacklogQueue::received);
+        var phase = new BacklogPhase(context, queues, "received in order", BacklogQueue::received);
         var reports = new ArrayDeque<>(HEAP_REPORT_PERCENTS);
         var notEmpty = new ArrayDeque<>(queues);
         phase.run(
@@ -157,13 +157,13 @@ final class ManyQueuesFault implements Fault {
                     var protocol = JmsProtocol.alternating(share.get(0).number() / 2);
                     var node = nodes.next();
                     clients.start(
-                            () -> protocol.connect(ground.cluster(), node, BacklogConsumer.prefetch(size)),
+                            () -> protocol.connect(context.cluster(), node, BacklogConsumer.prefetch(size)),
                             connection -> BacklogConsumer.startAll(clients, connection, share));
                 }),
                 () -> {
                     var percent = phase.percent();
                     if (reports.removeIf(due -> due <= percent)) {
-                        reportHeap(ground, "with " + percent + " % drained");
+                        reportHeap(context, "with " + percent + " % drained");
                     }
                     return percent == 100 && areEmpty(admin, notEmpty);
                 });
@@ -187,13 +187,13 @@ final class ManyQueuesFault implements Fault {
                 .values();
     }
 
-    private static void reportHeap(FaultContext ground, String when) throws InterruptedException {
+    private static void reportHeap(FaultContext context, String when) throws InterruptedException {
         var heaps = new ArrayList<String>();
-        for (var node : ground.cluster().nodes()) {
+        for (var node : context.cluster().nodes()) {
             var role = node.isLeader() ? " (leader)" : "";
             heaps.add(
                     "%s%s %d MB".formatted(node.label(), role, LiveHeap.of(node).megabytes()));
         }
-        ground.note("live heap " + when + ": " + String.join(", ", heaps));
+        context.note("live heap " + when + ": " + String.join(", ", heaps));
     }
 }

@@ -32,29 +32,29 @@ final class NetworkBlackholeFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var leader = FaultTargetRole.LEADER.pickNode(ground);
-        ground.note(leader.label());
-        var follower = FaultTargetRole.FOLLOWER.pickNode(ground);
-        var nodes = ground.randomNodes();
-        var viaLeader = nodes.preferring(ground.cluster().nodes().indexOf(leader));
-        var viaFollower = nodes.preferring(ground.cluster().nodes().indexOf(follower));
-        var isCoreRelayed = ground.random().nextBoolean();
-        new UnreachableConsumerCheck(ground, nodes.next())
+    public void inject(FaultContext context) throws Exception {
+        var leader = FaultTargetRole.LEADER.pickNode(context);
+        context.note(leader.label());
+        var follower = FaultTargetRole.FOLLOWER.pickNode(context);
+        var nodes = context.randomNodes();
+        var viaLeader = nodes.preferring(context.cluster().nodes().indexOf(leader));
+        var viaFollower = nodes.preferring(context.cluster().nodes().indexOf(follower));
+        var isCoreRelayed = context.random().nextBoolean();
+        new UnreachableConsumerCheck(context, nodes.next())
                 .run(isCoreRelayed ? follower : leader, isCoreRelayed ? leader : follower);
 
         try (var direct = new FailoverClientCheck(viaLeader.next(), "stranded-");
                 var relayed = new FailoverClientCheck(viaFollower.next(), "stranded-relayed-")) {
-            ground.markDisruption();
+            context.markDisruption();
             leader.network().dropAllTraffic();
-            ground.awaitService(SERVICE_MAX);
-            direct.requireFailover(ground, SERVICE_MAX);
-            relayed.requireFailover(ground, SERVICE_MAX);
-            FailoverClientCheck.requireConnections(ground, viaLeader.next(), SERVICE_MAX);
+            context.awaitService(SERVICE_MAX);
+            direct.requireFailover(context, SERVICE_MAX);
+            relayed.requireFailover(context, SERVICE_MAX);
+            FailoverClientCheck.requireConnections(context, viaLeader.next(), SERVICE_MAX);
         }
-        ground.markDisruption();
+        context.markDisruption();
         leader.network().heal();
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
     }
 }

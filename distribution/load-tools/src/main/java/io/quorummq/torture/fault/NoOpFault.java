@@ -29,8 +29,8 @@ final class NoOpFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        ground.pause(length);
-        ground.awaitService();
+    public void inject(FaultContext context) throws Exception {
+        context.pause(length);
+        context.awaitService();
     }
 }

@@ -25,24 +25,24 @@ public final class NodeOutages {
     private record Round(long worstMillis, long othersMillis) {}
 
     /** Injects the fault, and records for how long the producers of each node had no confirmation. */
-    public void measure(Fault fault, FaultContext ground) throws Exception {
-        var login = ground.loginOn(ground.shard());
+    public void measure(Fault fault, FaultContext context) throws Exception {
+        var login = context.loginOn(context.shard());
         var probes = new LinkedHashMap<LocalNode, SendProbe>();
         try {
-            for (var node : ground.cluster().nodes()) {
-                probes.put(node, new SendProbe(ground.cluster(), List.of(node), login));
+            for (var node : context.cluster().nodes()) {
+                probes.put(node, new SendProbe(context.cluster(), List.of(node), login));
             }
-            FaultWaits.awaitProbes(ground, probes.values());
+            FaultWaits.awaitProbes(context, probes.values());
             probes.values().forEach(SendProbe::reset);
-            fault.inject(ground);
+            fault.inject(context);
             var gaps = new LinkedHashMap<String, Duration>();
             probes.forEach((node, probe) -> gaps.put(node.label(), probe.longestGap()));
-            ground.note(record(fault.name(), gaps));
+            context.note(record(fault.name(), gaps));
         } finally {
             probes.values().forEach(SendProbe::close);
         }
-        ground.awaitHealthy();
-        try (var admin = new QueueAdmin(ground, login)) {
+        context.awaitHealthy();
+        try (var admin = new QueueAdmin(context, login)) {
             admin.deleteAll(List.of(SendProbe.QUEUE));
         }
     }

@@ -22,8 +22,8 @@ final class OpenTransactions implements AutoCloseable {
     private final ReportedLimits limits = new ReportedLimits();
     private int rejected;
 
-    OpenTransactions(FaultContext ground, String queue) {
-        this.connections = new HeldConnections(ground);
+    OpenTransactions(FaultContext context, String queue) {
+        this.connections = new HeldConnections(context);
         this.queue = queue;
     }
 

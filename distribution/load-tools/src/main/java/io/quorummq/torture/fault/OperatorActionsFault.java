@@ -50,30 +50,30 @@ final class OperatorActionsFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
+    public void inject(FaultContext context) throws Exception {
         var rounds = 0;
-        try (var admin = new QueueAdmin(ground)) {
+        try (var admin = new QueueAdmin(context)) {
             var end = System.nanoTime() + max.toNanos();
             do {
-                var name = RandomChoices.one(ground.random(), ground.queues());
-                ground.note("using names similar to " + name);
-                runRound(ground, admin, name);
+                var name = RandomChoices.one(context.random(), context.queues());
+                context.note("using names similar to " + name);
+                runRound(context, admin, name);
                 rounds++;
             } while (System.nanoTime() < end);
         }
-        ground.note(rounds + " rounds");
-        ground.awaitHealthy();
+        context.note(rounds + " rounds");
+        context.awaitHealthy();
     }
 
-    private static void runRound(FaultContext ground, QueueAdmin admin, String name) throws Exception {
-        var mark = Long.toString(ground.random().nextLong() >>> 1, Character.MAX_RADIX) + "-";
+    private static void runRound(FaultContext context, QueueAdmin admin, String name) throws Exception {
+        var mark = Long.toString(context.random().nextLong() >>> 1, Character.MAX_RADIX) + "-";
         var twin = new VerifiedQueue(admin, name.toUpperCase(Locale.ROOT), "twin-" + mark);
         var copy = new VerifiedQueue(admin, name + "-copy", "copy-" + mark);
         var dead = new VerifiedQueue(admin, name + "-copy-dead", "dead-" + mark);
         var own = List.of(twin, copy, dead);
         var settings = admin.settings(name);
 
-        autoCreateOverJms(ground, twin);
+        autoCreateOverJms(context, twin);
         dead.create(Map.of());
         copy.create(Map.of(
                 "deadLetterQueueName",
@@ -92,10 +92,10 @@ final class OperatorActionsFault implements Fault {
                 dead::clear,
                 () -> {
                     twin.delete();
-                    autoCreateOverJms(ground, twin);
+                    autoCreateOverJms(context, twin);
                 });
-        var first = ground.random().nextInt(steps.size());
-        try (var topic = new SameNameTopic(ground.randomNodes().next(), name, "topic-" + mark)) {
+        var first = context.random().nextInt(steps.size());
+        try (var topic = new SameNameTopic(context.randomNodes().next(), name, "topic-" + mark)) {
             for (var i = 0; i < steps.size(); i++) {
                 for (var queue : own) {
                     queue.fill();
@@ -118,8 +118,8 @@ final class OperatorActionsFault implements Fault {
     }
 
     /** Auto-creates a queue the way an application does, by consuming from it. */
-    private static void autoCreateOverJms(FaultContext ground, VerifiedQueue queue) throws JMSException {
-        var access = ground.randomNodes().next();
+    private static void autoCreateOverJms(FaultContext context, VerifiedQueue queue) throws JMSException {
+        var access = context.randomNodes().next();
         var login = access.credential();
         try (var connection = RandomNodes.core(access).createConnection(login.secretId(), login.secretKey());
                 var session = connection.createSession();

@@ -46,70 +46,70 @@ final class OwnerOutageFault implements Fault {
     }
 
     @Override
-    public List<Integer> targetShards(FaultContext ground) {
-        return ground.spreadTenant().orElseThrow().rangeShards();
+    public List<Integer> targetShards(FaultContext context) {
+        return context.spreadTenant().orElseThrow().rangeShards();
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var tenant = ground.spreadTenant().orElseThrow();
-        blockRaftPorts(ground);
-        ground.markDisruption();
-        ground.awaitService();
-        ground.pause(length.dividedBy(2));
-        restartLeader(ground, tenant.home());
-        tenant.forwarding().awaitService(ground);
-        ground.pause(length.dividedBy(2));
-        var waiting = waitingMessages(ground, tenant);
-        ground.note(waiting + " messages wait in outboxes");
+    public void inject(FaultContext context) throws Exception {
+        var tenant = context.spreadTenant().orElseThrow();
+        blockRaftPorts(context);
+        context.markDisruption();
+        context.awaitService();
+        context.pause(length.dividedBy(2));
+        restartLeader(context, tenant.home());
+        tenant.forwarding().awaitService(context);
+        context.pause(length.dividedBy(2));
+        var waiting = waitingMessages(context, tenant);
+        context.note(waiting + " messages wait in outboxes");
         if (waiting == 0) {
-            throw new FaultFailure("no outbox holds a message although shard " + ground.shard() + " has no leader");
+            throw new FaultFailure("no outbox holds a message although shard " + context.shard() + " has no leader");
         }
 
-        ground.markDisruption();
-        for (var node : ground.cluster().nodes()) {
+        context.markDisruption();
+        for (var node : context.cluster().nodes()) {
             node.network().heal();
         }
         FaultWaits.until(
-                ground,
-                FaultWaits.WHOLE_MAX,
-                "forwarding to shard " + ground.shard() + " has not resumed",
-                () -> waitingMessages(ground, tenant) < waiting);
-        restartLeader(ground, ground.random().nextBoolean() ? tenant.home() : ground.shard());
-        ground.awaitHealthy();
-        ground.awaitService();
+                context,
+                FaultWaits.RECOVERY_MAX,
+                "forwarding to shard " + context.shard() + " has not resumed",
+                () -> waitingMessages(context, tenant) < waiting);
+        restartLeader(context, context.random().nextBoolean() ? tenant.home() : context.shard());
+        context.awaitHealthy();
+        context.awaitService();
     }
 
     /** Stopping nodes would take down other shards too. */
-    private static void blockRaftPorts(FaultContext ground) throws Exception {
-        ground.markDisruption();
-        for (var node : ground.cluster().nodes()) {
+    private static void blockRaftPorts(FaultContext context) throws Exception {
+        context.markDisruption();
+        for (var node : context.cluster().nodes()) {
             node.network()
                     .blockPort(ReplicationSettings.shardPort(
-                            node.socketAddress(Port.RAFT).getPort(), ground.shard()));
+                            node.socketAddress(Port.RAFT).getPort(), context.shard()));
         }
         FaultWaits.require(
-                ground,
-                FaultWaits.WHOLE_MAX,
-                () -> "shard " + ground.shard() + " still has a leader although its Raft ports are blocked",
-                () -> ground.cluster().nodes().stream().noneMatch(node -> node.isLeader(ground.shard())));
+                context,
+                FaultWaits.RECOVERY_MAX,
+                () -> "shard " + context.shard() + " still has a leader although its Raft ports are blocked",
+                () -> context.cluster().nodes().stream().noneMatch(node -> node.isLeader(context.shard())));
     }
 
-    private static void restartLeader(FaultContext ground, int shard) throws Exception {
-        var leader = ground.cluster().awaitLeader(shard, FaultWaits.WHOLE_MAX);
-        ground.note("killing %s, the leader of shard %d".formatted(leader.label(), shard));
-        ground.markDisruption();
+    private static void restartLeader(FaultContext context, int shard) throws Exception {
+        var leader = context.cluster().awaitLeader(shard, FaultWaits.RECOVERY_MAX);
+        context.note("killing %s, the leader of shard %d".formatted(leader.label(), shard));
+        context.markDisruption();
         leader.kill();
-        ground.awaitService();
+        context.awaitService();
         leader.start();
     }
 
     /** Returns the number of messages in the outboxes of the shards other than the targeted one. */
-    private static long waitingMessages(FaultContext ground, SpreadTarget tenant) throws Exception {
+    private static long waitingMessages(FaultContext context, SpreadTarget tenant) throws Exception {
         var waiting = 0L;
         for (int shard : tenant.shards()) {
-            if (shard != ground.shard()) {
-                waiting += tenant.outboxMessages(ground, shard);
+            if (shard != context.shard()) {
+                waiting += tenant.outboxMessages(context, shard);
             }
         }
         return waiting;

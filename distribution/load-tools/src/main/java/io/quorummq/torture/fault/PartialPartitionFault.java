@@ -35,18 +35,18 @@ final class PartialPartitionFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var leader = FaultTargetRole.LEADER.pickNode(ground);
-        var follower = FaultTargetRole.FOLLOWER.pickNode(ground);
-        var longer = ground.randomDuration(MIN, max);
-        ground.note(leader.label() + " and " + follower.label());
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var leader = FaultTargetRole.LEADER.pickNode(context);
+        var follower = FaultTargetRole.FOLLOWER.pickNode(context);
+        var longer = context.randomDuration(MIN, max);
+        context.note(leader.label() + " and " + follower.label());
+        context.markDisruption();
         leader.network().isolateFrom(follower);
-        ground.awaitService();
-        ground.pause(longer);
-        ground.markDisruption();
+        context.awaitService();
+        context.pause(longer);
+        context.markDisruption();
         leader.network().heal();
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
     }
 }

@@ -39,29 +39,32 @@ final class PartitionFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = role.pickNode(ground);
-        var longer = ground.randomDuration(Duration.ZERO, max);
-        ground.note(node.label());
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var node = role.pickNode(context);
+        var longer = context.randomDuration(Duration.ZERO, max);
+        context.note(node.label());
+        context.markDisruption();
         cut.apply(node.network());
         // Requests that were served before the partition was complete do not prove availability.
-        ground.markDisruption();
-        ground.awaitService();
+        context.markDisruption();
+        context.awaitService();
         FaultWaits.require(
-                ground,
-                FaultWaits.WHOLE_MAX,
+                context,
+                FaultWaits.RECOVERY_MAX,
                 () -> node + " still reports that it is the leader",
-                () -> role != FaultTargetRole.LEADER || !node.isLeader(ground.shard()));
+                () -> role != FaultTargetRole.LEADER || !node.isLeader(context.shard()));
         FaultWaits.require(
-                ground, FaultWaits.WHOLE_MAX, () -> node + " still reports that it is ready", () -> !node.isReady());
-        new GatewayCheck(ground).requireRefusal(node, "it is cut off from the majority");
-        ground.pause(longer);
-        ground.markDisruption();
+                context,
+                FaultWaits.RECOVERY_MAX,
+                () -> node + " still reports that it is ready",
+                () -> !node.isReady());
+        new GatewayCheck(context).requireRefusal(node, "it is cut off from the majority");
+        context.pause(longer);
+        context.markDisruption();
         node.network().heal();
-        ground.awaitHealthy();
-        new GatewayCheck(ground).requireAllServe();
-        ground.awaitService();
+        context.awaitHealthy();
+        new GatewayCheck(context).requireAllServe();
+        context.awaitService();
     }
 
     /** The direction in which packets are dropped. */

@@ -42,15 +42,15 @@ final class PauseNodeFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = role.pickNode(ground);
-        var time = ground.randomDuration(MIN, max);
-        ground.note(node.label() + " for " + time.toMillis() + " ms");
-        ground.markDisruption();
+    public void inject(FaultContext context) throws Exception {
+        var node = role.pickNode(context);
+        var time = context.randomDuration(MIN, max);
+        context.note(node.label() + " for " + time.toMillis() + " ms");
+        context.markDisruption();
         node.pause();
-        ground.pause(time);
+        context.pause(time);
         node.resume();
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
     }
 }

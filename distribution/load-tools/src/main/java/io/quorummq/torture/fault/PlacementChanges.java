@@ -12,12 +12,12 @@ import java.util.List;
  * Performs the steps of the faults that move replicas. After each step it waits for the placement to settle and reports
  * the moves. It fails if a shard had fewer than three voters in the meantime.
  */
-record PlacementChanges(FaultContext ground) {
+record PlacementChanges(FaultContext context) {
     private static final Duration SAMPLE_PERIOD = Duration.ofMillis(250);
 
     /** Returns those of the given nodes that have a replica of a data shard. */
     List<LocalNode> withReplicas(List<LocalNode> nodes) throws InterruptedException {
-        var snapshot = ground.cluster().placement().snapshot();
+        var snapshot = context.cluster().placement().snapshot();
         return nodes.stream()
                 .filter(node -> !snapshot.shardsOn(node.label()).isEmpty())
                 .toList();
@@ -25,26 +25,27 @@ record PlacementChanges(FaultContext ground) {
 
     /** Returns a random node that has a replica of a data shard. */
     LocalNode pickNode() throws InterruptedException {
-        return RandomChoices.one(ground.random(), withReplicas(ground.cluster().nodes()));
+        return RandomChoices.one(
+                context.random(), withReplicas(context.cluster().nodes()));
     }
 
     void drain(LocalNode node) throws Exception {
-        perform("draining " + node, () -> ground.cluster().placement().drain(node));
+        perform("draining " + node, () -> context.cluster().placement().drain(node));
     }
 
     void cancelDrain(LocalNode node) throws Exception {
         perform(
                 "canceling the drain of " + node,
-                () -> ground.cluster().placement().cancelDrain(node));
+                () -> context.cluster().placement().cancelDrain(node));
     }
 
     /** Kills a node in the given way, and waits until its replicas have been rebuilt without any operator command. */
     void heal(LocalNode victim, Runnable kill) throws Exception {
         perform("healing after " + victim + " was killed", List.of(victim), () -> {
             kill.run();
-            ground.awaitService();
+            context.awaitService();
             // The outages of the moves are measured separately from those of the failover.
-            ground.markDisruption();
+            context.markDisruption();
         });
     }
 
@@ -54,7 +55,7 @@ record PlacementChanges(FaultContext ground) {
     }
 
     private void perform(String name, List<LocalNode> down, Step step) throws Exception {
-        var placement = ground.cluster().placement();
+        var placement = context.cluster().placement();
         var tally = new MoveTally(placement.snapshot());
         var begun = System.nanoTime();
         var sampler = Threads.timer("torture-placement");
@@ -62,9 +63,9 @@ record PlacementChanges(FaultContext ground) {
         try {
             BackgroundTasks.every(
                     sampler, SAMPLE_PERIOD, () -> placement.trySnapshot().ifPresent(tally::observe));
-            ground.markDisruption();
+            context.markDisruption();
             step.perform();
-            settled = placement.awaitSettled(ground.cluster().nodes().stream()
+            settled = placement.awaitSettled(context.cluster().nodes().stream()
                     .filter(node -> !down.contains(node))
                     .toList());
         } finally {
@@ -72,12 +73,12 @@ record PlacementChanges(FaultContext ground) {
         }
         tally.observe(settled);
         var seconds = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
-        ground.note("%s took %d s; %s; data shards: %s".formatted(name, seconds, describeMoves(tally), settled));
+        context.note("%s took %d s; %s; data shards: %s".formatted(name, seconds, describeMoves(tally), settled));
         var shortfall = tally.shortfall();
         if (shortfall.isPresent()) {
             throw new FaultFailure("while " + name + ", " + shortfall.get());
         }
-        ground.awaitService();
+        context.awaitService();
     }
 
     private static String describeMoves(MoveTally tally) {

@@ -44,17 +44,17 @@ final class PoisonMessageFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
+    public void inject(FaultContext context) throws Exception {
         var message = encodeNestedLists();
-        try (var admin = new QueueAdmin(ground)) {
+        try (var admin = new QueueAdmin(context)) {
             var queue = new VerifiedQueue(
-                    admin, name(), "healthy-" + ground.random().nextLong() + "-");
+                    admin, name(), "healthy-" + context.random().nextLong() + "-");
             queue.create(Map.of("maxMsgSize", "1000000"));
-            LeaderClients.run(ground, (leader, isAfterFailover) -> {
+            LeaderClients.run(context, (leader, isAfterFailover) -> {
                 if (isAfterFailover) {
                     queue.clear();
                 }
-                RawAmqpSender.send(ground.cluster(), new EntryNodes(ground).next(), queue.name(), message);
+                RawAmqpSender.send(context.cluster(), new EntryNodes(context).next(), queue.name(), message);
             });
             queue.expect(Base64.getEncoder().encodeToString(message));
             queue.fill();

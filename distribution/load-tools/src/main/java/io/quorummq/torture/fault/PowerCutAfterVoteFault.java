@@ -36,51 +36,51 @@ final class PowerCutAfterVoteFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var leader = FaultTargetRole.LEADER.pickNode(ground);
-        var voter = FaultTargetRole.FOLLOWER.pickNode(ground);
-        var others = ground.replicasExcept(leader).stream()
+    public void inject(FaultContext context) throws Exception {
+        var leader = FaultTargetRole.LEADER.pickNode(context);
+        var voter = FaultTargetRole.FOLLOWER.pickNode(context);
+        var others = context.replicasExcept(leader).stream()
                 .filter(node -> node != voter)
                 .toList();
         // Only a bare majority may remain, so that no leader can be elected without the voter.
         var candidates = others.subList(0, (others.size() + 2) / 2);
         var surplus = others.subList(candidates.size(), others.size());
-        var later = ground.randomDuration(CUT_MIN, CUT_MAX);
-        ground.note("%s is killed; %s loses power %d ms after its vote"
+        var later = context.randomDuration(CUT_MIN, CUT_MAX);
+        context.note("%s is killed; %s loses power %d ms after its vote"
                 .formatted(leader.label(), voter.label(), later.toMillis()));
-        ground.markDisruption();
+        context.markDisruption();
         surplus.forEach(LocalNode::kill);
         voter.sync().cutPowerAfterVote(later);
         leader.kill();
-        var counted = termOfLeaderUntilPowerIsCut(ground, voter, candidates);
+        var counted = termOfLeaderUntilPowerIsCut(context, voter, candidates);
         voter.kill();
         voter.sync().clearFaults();
         voter.disk().remount();
-        requireDurable(ground, voter, counted);
+        requireDurable(context, voter, counted);
         leader.start();
         voter.start();
         for (var node : surplus) {
             node.start();
         }
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
     }
 
     /**
      * Returns the last term in which another follower was the leader, which was possible only with this vote, or 0 if
      * none ever was.
      */
-    private static long termOfLeaderUntilPowerIsCut(FaultContext ground, LocalNode voter, List<LocalNode> candidates)
+    private static long termOfLeaderUntilPowerIsCut(FaultContext context, LocalNode voter, List<LocalNode> candidates)
             throws Exception {
         var term = new long[1];
         FaultWaits.until(
-                ground,
+                context,
                 VOTED_MAX,
                 voter.label() + " did not vote",
                 () -> !voter.sync().isPowerCutPending());
-        FaultWaits.holdsWithin(ground, VOTED_MAX, () -> {
+        FaultWaits.holdsWithin(context, VOTED_MAX, () -> {
             for (var candidate : candidates) {
-                term[0] = Math.max(term[0], termIfLeader(candidate, ground.shard()));
+                term[0] = Math.max(term[0], termIfLeader(candidate, context.shard()));
             }
             return !voter.isAlive();
         });
@@ -100,12 +100,12 @@ final class PowerCutAfterVoteFault implements Fault {
         }
     }
 
-    private static void requireDurable(FaultContext ground, LocalNode voter, long counted) throws IOException {
-        var vote = NodeFiles.of(voter, ground.shard()).vote();
+    private static void requireDurable(FaultContext context, LocalNode voter, long counted) throws IOException {
+        var vote = NodeFiles.of(voter, context.shard()).vote();
         var properties = new Properties();
         properties.load(new StringReader(Files.readString(vote)));
         var kept = Long.parseLong(properties.getProperty("term", "0"));
-        ground.note(
+        context.note(
                 counted == 0
                         ? "the vote was not counted before the power was cut"
                         : "the vote was counted in term %d; the term on disk is %d".formatted(counted, kept));

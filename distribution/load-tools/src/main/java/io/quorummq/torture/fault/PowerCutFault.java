@@ -37,14 +37,14 @@ final class PowerCutFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var struck = extent.pick(ground);
-        ground.note("cutting the power of %s"
+    public void inject(FaultContext context) throws Exception {
+        var struck = extent.pick(context);
+        context.note("cutting the power of %s"
                 .formatted(struck.stream().map(LocalNode::label).toList()));
-        ground.markDisruption();
+        context.markDisruption();
         cutPower(struck);
         if (extent.leavesMajority()) {
-            ground.awaitService();
+            context.awaitService();
         }
         for (var node : struck) {
             node.disk().remount();
@@ -52,8 +52,8 @@ final class PowerCutFault implements Fault {
         for (var node : struck) {
             node.start();
         }
-        ground.awaitHealthy();
-        ground.awaitService();
+        context.awaitHealthy();
+        context.awaitService();
     }
 
     static void cutPower(List<LocalNode> struck) throws Exception {
@@ -79,30 +79,30 @@ final class PowerCutFault implements Fault {
     enum AffectedNodes {
         FOLLOWER("a follower", true) {
             @Override
-            List<LocalNode> pick(FaultContext ground) throws InterruptedException {
-                return List.of(FaultTargetRole.FOLLOWER.pickNode(ground));
+            List<LocalNode> pick(FaultContext context) throws InterruptedException {
+                return List.of(FaultTargetRole.FOLLOWER.pickNode(context));
             }
         },
         LEADER("the leader", true) {
             @Override
-            List<LocalNode> pick(FaultContext ground) throws InterruptedException {
-                return List.of(FaultTargetRole.LEADER.pickNode(ground));
+            List<LocalNode> pick(FaultContext context) throws InterruptedException {
+                return List.of(FaultTargetRole.LEADER.pickNode(context));
             }
         },
         MAJORITY("a majority, including the leader,", false) {
             @Override
-            List<LocalNode> pick(FaultContext ground) throws InterruptedException {
-                var leader = FaultTargetRole.LEADER.pickNode(ground);
-                var others = ground.replicasExcept(leader);
+            List<LocalNode> pick(FaultContext context) throws InterruptedException {
+                var leader = FaultTargetRole.LEADER.pickNode(context);
+                var others = context.replicasExcept(leader);
                 var majority = new ArrayList<>(List.of(leader));
-                majority.addAll(RandomChoices.some(ground.random(), others, (others.size() + 1) / 2));
+                majority.addAll(RandomChoices.some(context.random(), others, (others.size() + 1) / 2));
                 return majority;
             }
         },
         ALL("every node", false) {
             @Override
-            List<LocalNode> pick(FaultContext ground) {
-                return ground.cluster().nodes();
+            List<LocalNode> pick(FaultContext context) {
+                return context.cluster().nodes();
             }
         };
 
@@ -114,7 +114,7 @@ final class PowerCutFault implements Fault {
             this.leavesMajority = leavesMajority;
         }
 
-        abstract List<LocalNode> pick(FaultContext ground) throws InterruptedException;
+        abstract List<LocalNode> pick(FaultContext context) throws InterruptedException;
 
         String about() {
             return about;

@@ -35,18 +35,18 @@ final class QueueAdmin implements AutoCloseable {
 
     private static final int PARALLEL_CALLS = 8;
 
-    private final FaultContext ground;
+    private final FaultContext context;
     private final CmqClient cmq;
 
     /** Creates an instance for the queues of the default tenant. */
-    QueueAdmin(FaultContext ground) throws InterruptedException {
-        this(ground, ground.cluster().access().credential());
+    QueueAdmin(FaultContext context) throws InterruptedException {
+        this(context, context.cluster().access().credential());
     }
 
     /** Creates an instance for the queues of any tenant. {@link #change} is available only for the default tenant. */
-    QueueAdmin(FaultContext ground, Credential login) throws InterruptedException {
-        this.ground = ground;
-        this.cmq = ground.cluster().cmq(ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX), login);
+    QueueAdmin(FaultContext context, Credential login) throws InterruptedException {
+        this.context = context;
+        this.cmq = context.cluster().cmq(context.cluster().awaitLeader(FaultWaits.RECOVERY_MAX), login);
     }
 
     CmqClient cmq() {
@@ -57,7 +57,7 @@ final class QueueAdmin implements AutoCloseable {
      * Retries an action until it has taken effect, possibly through a call whose response was lost. Fails on timeout.
      */
     void perform(String what, Function<CmqClient, CompletableFuture<?>> action) throws Exception {
-        FaultWaits.until(ground, DONE_MAX, "'" + what + "' has not completed", () -> {
+        FaultWaits.until(context, DONE_MAX, "'" + what + "' has not completed", () -> {
             try {
                 action.apply(cmq).get();
                 return true;
@@ -71,14 +71,14 @@ final class QueueAdmin implements AutoCloseable {
     /** Performs an action through either the CLI or HTTP, chosen at random with equal probability. */
     void change(Function<CmqClient, CompletableFuture<?>> byHttp, String... words) throws Exception {
         var what = "queue " + String.join(" ", words);
-        if (ground.random().nextBoolean()) {
+        if (context.random().nextBoolean()) {
             perform(what, byHttp);
             return;
         }
         var command = Stream.concat(Stream.of("queue"), Stream.of(words)).toArray(String[]::new);
         await("'" + what + "' has not completed", unused -> {
-            var cluster = ground.cluster();
-            var outcome = cluster.command(cluster.awaitLeader(FaultWaits.WHOLE_MAX), command);
+            var cluster = context.cluster();
+            var outcome = cluster.command(cluster.awaitLeader(FaultWaits.RECOVERY_MAX), command);
             return outcome.isSuccess()
                     || DONE_ALREADY.stream().anyMatch(code -> outcome.err().contains("code " + code));
         });
@@ -138,7 +138,7 @@ final class QueueAdmin implements AutoCloseable {
 
     /** Polls until the condition holds. A failed call counts as the condition not holding yet. */
     void await(String otherwise, CmqCondition question) throws Exception {
-        FaultWaits.until(ground, HOLDS_MAX, otherwise, () -> {
+        FaultWaits.until(context, HOLDS_MAX, otherwise, () -> {
             try {
                 return question.holds(cmq);
             } catch (ExecutionException e) {

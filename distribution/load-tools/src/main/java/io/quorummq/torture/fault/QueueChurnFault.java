@@ -59,15 +59,15 @@ final class QueueChurnFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var disks = DiskUsageSnapshot.of(ground);
+    public void inject(FaultContext context) throws Exception {
+        var disks = DiskUsageSnapshot.of(context);
         var rounds = 0;
-        try (var admin = new QueueAdmin(ground)) {
-            try (var flood = flood(ground, admin.cmq())) {
+        try (var admin = new QueueAdmin(context)) {
+            try (var flood = flood(context, admin.cmq())) {
                 var end = System.nanoTime() + max.toNanos();
                 do {
                     var paged = flood.accepted() + PAGED_MESSAGES;
-                    FaultWaits.holdsWithin(ground, PAGED_MAX, () -> flood.accepted() >= paged);
+                    FaultWaits.holdsWithin(context, PAGED_MAX, () -> flood.accepted() >= paged);
                     for (var queue : QUEUES) {
                         admin.perform("clear " + queue, cmq -> cmq.clearQueue(queue));
                         admin.perform("delete " + queue, cmq -> cmq.deleteQueue(queue));
@@ -75,30 +75,30 @@ final class QueueChurnFault implements Fault {
                     }
                     rounds++;
                 } while (System.nanoTime() < end);
-                ground.note(rounds + " rounds, " + flood.accepted() + " messages");
+                context.note(rounds + " rounds, " + flood.accepted() + " messages");
             }
             for (var queue : QUEUES) {
                 admin.perform("delete " + queue, cmq -> cmq.deleteQueue(queue));
             }
         }
-        var sent = ground.acknowledged();
+        var sent = context.acknowledged();
         FaultWaits.until(
-                ground,
+                context,
                 SERVED_MAX,
                 "no send by other clients has been acknowledged",
-                () -> ground.acknowledged() > sent);
-        ground.awaitHealthy();
-        new GatewayCheck(ground).requireAllServe();
-        disks.awaitReclaimed(ground);
+                () -> context.acknowledged() > sent);
+        context.awaitHealthy();
+        new GatewayCheck(context).requireAllServe();
+        disks.awaitReclaimed(context);
     }
 
-    private static FloodingProducers flood(FaultContext ground, CmqClient cmq) {
-        var access = ground.cluster().access();
+    private static FloodingProducers flood(FaultContext context, CmqClient cmq) {
+        var access = context.cluster().access();
         var flood = new FloodingProducers();
         for (var i = 0; i < CMQ_SENDERS; i++) {
             flood.add(cmq, CMQ);
         }
-        var nodes = ground.randomNodes();
+        var nodes = context.randomNodes();
         flood.add(nodes.factory(RandomNodes::core), access.credential(), CORE);
         flood.add(nodes.factory(order -> new JmsConnectionFactory(order.amqpUri())), access.credential(), AMQP);
         return flood;

@@ -35,10 +35,10 @@ final class QueueLeakFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
+    public void inject(FaultContext context) throws Exception {
         var names = new ArrayList<String>();
-        try (var admin = new QueueAdmin(ground)) {
-            new LeakCheck(ground).run(leak(names), () -> {
+        try (var admin = new QueueAdmin(context)) {
+            new LeakCheck(context).run(leak(names), () -> {
                 admin.deleteAll(names);
                 names.clear();
             });

@@ -33,8 +33,8 @@ final class RangeSplitFault extends AbstractSplitFault {
     }
 
     @Override
-    public List<Integer> targetShards(FaultContext ground) {
-        var tenant = ground.spreadTenant().orElseThrow();
+    public List<Integer> targetShards(FaultContext context) {
+        var tenant = context.spreadTenant().orElseThrow();
         var sources = tenant.shards().stream()
                 .filter(shard -> !tenant.movableOn(shard).isEmpty())
                 .toList();
@@ -42,55 +42,55 @@ final class RangeSplitFault extends AbstractSplitFault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var tenant = ground.spreadTenant().orElseThrow();
-        if (!tenant.xaLock().tryLock(FaultWaits.WHOLE_MAX.toSeconds(), TimeUnit.SECONDS)) {
+    public void inject(FaultContext context) throws Exception {
+        var tenant = context.spreadTenant().orElseThrow();
+        if (!tenant.xaLock().tryLock(FaultWaits.RECOVERY_MAX.toSeconds(), TimeUnit.SECONDS)) {
             throw new FaultFailure("an XA transaction of tenant %s has not ended after %d s"
-                    .formatted(tenant.name(), FaultWaits.WHOLE_MAX.toSeconds()));
+                    .formatted(tenant.name(), FaultWaits.RECOVERY_MAX.toSeconds()));
         }
         try {
-            split(ground, tenant);
+            split(context, tenant);
         } finally {
             tenant.xaLock().unlock();
         }
     }
 
-    private void split(FaultContext ground, SpreadTarget tenant) throws Exception {
-        var prefixes = tenant.movableOn(ground.shard());
+    private void split(FaultContext context, SpreadTarget tenant) throws Exception {
+        var prefixes = tenant.movableOn(context.shard());
         if (prefixes.isEmpty()) {
-            splits.skip(ground, "because every busy name already has a shard of its own");
+            splits.skip(context, "because every busy name already has a shard of its own");
             return;
         }
-        var number = splits.nextNumber(ground);
+        var number = splits.nextNumber(context);
         if (number.isEmpty()) {
             return;
         }
-        var prefix = RandomChoices.one(ground.random(), prefixes);
-        var role = RandomChoices.one(ground.random(), List.of(FaultTargetRole.values()));
-        ground.note("splitting off " + prefix + " and striking the " + role.label());
+        var prefix = RandomChoices.one(context.random(), prefixes);
+        var role = RandomChoices.one(context.random(), List.of(FaultTargetRole.values()));
+        context.note("splitting off " + prefix + " and striking the " + role.label());
         SplitStatus split;
         try {
-            split = splits.run(ground, number.getAsLong(), role, tenant.name().value(), "--prefix=" + prefix);
+            split = splits.run(context, number.getAsLong(), role, tenant.name().value(), "--prefix=" + prefix);
         } catch (FaultFailure e) {
             if (!String.valueOf(e.getMessage()).contains("would overtake them")) {
                 throw e;
             }
-            splits.skip(ground, "because the outboxes of the range had a backlog");
-            ground.awaitHealthy();
-            ground.awaitService();
+            splits.skip(context, "because the outboxes of the range had a backlog");
+            context.awaitHealthy();
+            context.awaitService();
             return;
         }
         if (split.step() == SplitStep.FINISHED) {
-            requireQueues(ground, split.target());
+            requireQueues(context, split.target());
             tenant.moved(prefix, split.target());
         }
-        ReplicaAdmin.awaitEqual(ground);
+        ReplicaAdmin.awaitEqual(context);
     }
 
     /** The layout is only a hint for routing, so this asks the engine. */
-    private static void requireQueues(FaultContext ground, int shard) throws Exception {
-        FaultWaits.until(ground, FaultWaits.WHOLE_MAX, "the new shard " + shard + " has no queues", () -> {
-            var leader = ground.cluster().awaitLeader(shard, FaultWaits.WHOLE_MAX);
+    private static void requireQueues(FaultContext context, int shard) throws Exception {
+        FaultWaits.until(context, FaultWaits.RECOVERY_MAX, "the new shard " + shard + " has no queues", () -> {
+            var leader = context.cluster().awaitLeader(shard, FaultWaits.RECOVERY_MAX);
             return leader.metrics().ofShard(shard).limitUsed("queues-max") > 0;
         });
     }

@@ -26,10 +26,10 @@ final class ReplicaAdmin {
      * Waits until all replicas have identical files, as reread from their disks. Any corruption is repaired
      * automatically in the meantime.
      */
-    static void awaitEqual(FaultContext ground) throws Exception {
+    static void awaitEqual(FaultContext context) throws Exception {
         var last = new AtomicReference<>("");
-        if (!FaultWaits.holdsWithin(ground, EQUAL_MAX, () -> {
-            var outcome = verify(ground);
+        if (!FaultWaits.holdsWithin(context, EQUAL_MAX, () -> {
+            var outcome = verify(context);
             last.set(outcome.out() + outcome.err());
             return outcome.exitCode() == 0;
         })) {
@@ -38,20 +38,20 @@ final class ReplicaAdmin {
     }
 
     /** Compares all replicas once. */
-    static NodeCommandResult verify(FaultContext ground) throws Exception {
-        return ground.cluster().command(ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX), "cluster", "verify");
+    static NodeCommandResult verify(FaultContext context) throws Exception {
+        return context.cluster().command(context.cluster().awaitLeader(FaultWaits.RECOVERY_MAX), "cluster", "verify");
     }
 
     /**
      * Adds a stopped node whose data is lost or unusable back to the cluster as a new member. Its data directory is
      * emptied but kept, because it may be a mount point.
      */
-    static void replace(FaultContext ground, LocalNode lost) throws Exception {
+    static void replace(FaultContext context, LocalNode lost) throws Exception {
         empty(lost.data());
-        var by = ground.cluster().awaitLeader(FaultWaits.WHOLE_MAX);
+        var by = context.cluster().awaitLeader(FaultWaits.RECOVERY_MAX);
         // The command waits for the node, which can start only once it has been admitted.
         var command = startCommand(by, "cluster", "replace", lost.label());
-        FaultWaits.until(ground, REPLACED_MAX, "%s has not been replaced".formatted(lost.label()), () -> {
+        FaultWaits.until(context, REPLACED_MAX, "%s has not been replaced".formatted(lost.label()), () -> {
             if (!lost.isAlive() && !command.isDone()) {
                 lost.start();
             }
@@ -62,7 +62,7 @@ final class ReplicaAdmin {
             throw new FaultFailure("cluster replace %s exited with code %d: %s%s%n%s"
                     .formatted(lost.label(), outcome.exitCode(), outcome.out(), outcome.err(), lost.recentOutput()));
         }
-        ground.awaitHealthy();
+        context.awaitHealthy();
     }
 
     /** Runs a command on the instance directory of the given node, in the background. */

@@ -31,16 +31,16 @@ record RestartNodeFault(FaultTargetRole role) implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var node = role.pickNode(ground);
-        ground.note(node.label());
-        stop(node, ground);
+    public void inject(FaultContext context) throws Exception {
+        var node = role.pickNode(context);
+        context.note(node.label());
+        stop(node, context);
         node.start();
-        ground.awaitHealthy();
+        context.awaitHealthy();
     }
 
-    static void stop(LocalNode node, FaultContext ground) throws InterruptedException {
-        ground.markPlannedStop(node::isLeader);
+    static void stop(LocalNode node, FaultContext context) throws InterruptedException {
+        context.markPlannedStop(node::isLeader);
         node.terminate();
         var exitCode = node.awaitExit(STOP_MAX);
         if (exitCode != 0) {

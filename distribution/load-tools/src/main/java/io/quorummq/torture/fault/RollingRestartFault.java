@@ -27,12 +27,12 @@ final class RollingRestartFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        for (var node : ground.cluster().nodes()) {
-            RestartNodeFault.stop(node, ground);
+    public void inject(FaultContext context) throws Exception {
+        for (var node : context.cluster().nodes()) {
+            RestartNodeFault.stop(node, context);
             node.start();
-            ground.awaitHealthy();
-            ground.awaitService();
+            context.awaitHealthy();
+            context.awaitService();
         }
     }
 }

@@ -72,29 +72,29 @@ final class ShardFloodFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var before = ground.cluster().shards().terms();
-        ground.markDisruption();
-        try (var admin = new QueueAdmin(ground, ground.loginOn(ground.shard()))) {
+    public void inject(FaultContext context) throws Exception {
+        var before = context.cluster().shards().terms();
+        context.markDisruption();
+        try (var admin = new QueueAdmin(context, context.loginOn(context.shard()))) {
             for (var queue : QUEUES) {
                 admin.perform("create " + queue, cmq -> cmq.createQueue(queue, Map.of()));
             }
-            flood(ground, admin);
+            flood(context, admin);
             admin.deleteAll(QUEUES);
         }
-        ground.awaitService();
-        ground.awaitHealthy();
-        var after = ground.cluster().shards().terms();
+        context.awaitService();
+        context.awaitHealthy();
+        var after = context.cluster().shards().terms();
         for (var shard = 0; shard < before.size(); shard++) {
-            if (shard != ground.shard() && !after.get(shard).equals(before.get(shard))) {
-                ground.reportLimitViolation("the term of shard %d rose from %d to %d while shard %d was flooded"
-                        .formatted(shard, before.get(shard), after.get(shard), ground.shard()));
+            if (shard != context.shard() && !after.get(shard).equals(before.get(shard))) {
+                context.reportLimitViolation("the term of shard %d rose from %d to %d while shard %d was flooded"
+                        .formatted(shard, before.get(shard), after.get(shard), context.shard()));
             }
         }
     }
 
-    private void flood(FaultContext ground, QueueAdmin admin) throws Exception {
-        var leader = FaultTargetRole.LEADER.pickNode(ground);
+    private void flood(FaultContext context, QueueAdmin admin) throws Exception {
+        var leader = FaultTargetRole.LEADER.pickNode(context);
         var earlier = compactions(leader);
         var begun = System.nanoTime();
         try (var flood = new FloodingProducers()) {
@@ -103,13 +103,13 @@ final class ShardFloodFault implements Fault {
                 flood.addJournalChurn(admin.cmq(), CHURNED, KEPT);
             }
             FaultWaits.until(
-                    ground, length.plus(COMPACTION_MAX), "the flooded shard has not compacted its journal", () -> {
-                        ground.pause(CLEAR_PERIOD);
+                    context, length.plus(COMPACTION_MAX), "the flooded shard has not compacted its journal", () -> {
+                        context.pause(CLEAR_PERIOD);
                         // The backlog would otherwise fill the disks.
                         admin.perform("clear " + PAGED, cmq -> cmq.clearQueue(PAGED));
                         return System.nanoTime() - begun >= length.toNanos() && compactions(leader) > earlier;
                     });
-            ground.note("%d messages, %d compactions on %s"
+            context.note("%d messages, %d compactions on %s"
                     .formatted(flood.accepted(), compactions(leader) - earlier, leader));
         }
     }

@@ -45,19 +45,19 @@ final class SlowFsyncFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
+    public void inject(FaultContext context) throws Exception {
         if (role == FaultTargetRole.LEADER) {
-            rateWithSlowDisk(ground);
+            rateWithSlowDisk(context);
             return;
         }
         for (int measurement = 1; ; measurement++) {
-            var rates = new Rates(rate(ground), rateWithSlowDisk(ground), rate(ground));
-            ground.note("confirmations: " + rates);
+            var rates = new Rates(rate(context), rateWithSlowDisk(context), rate(context));
+            context.note("confirmations: " + rates);
             if (rates.slow >= RATE_KEPT_MIN * Math.min(rates.before, rates.after)) {
                 return;
             }
             if (measurement == MEASUREMENTS_MAX) {
-                ground.reportLongOutage("a slow follower reduced the confirmation rate in %d measurements: %s"
+                context.reportLongOutage("a slow follower reduced the confirmation rate in %d measurements: %s"
                         .formatted(measurement, rates));
                 return;
             }
@@ -65,28 +65,28 @@ final class SlowFsyncFault implements Fault {
     }
 
     /** Slows down one disk and returns the confirmations per second during that time. */
-    private double rateWithSlowDisk(FaultContext ground) throws Exception {
-        var node = role.pickNode(ground);
-        var slow = ground.randomDuration(SLOW_MIN, SLOW_MAX);
-        ground.note("each fsync of %s is delayed by %d ms".formatted(node.label(), slow.toMillis()));
-        ground.markDisruption();
+    private double rateWithSlowDisk(FaultContext context) throws Exception {
+        var node = role.pickNode(context);
+        var slow = context.randomDuration(SLOW_MIN, SLOW_MAX);
+        context.note("each fsync of %s is delayed by %d ms".formatted(node.label(), slow.toMillis()));
+        context.markDisruption();
         double during;
         try {
             node.sync().slow(slow);
-            during = rate(ground);
-            ground.awaitService();
+            during = rate(context);
+            context.awaitService();
         } finally {
             node.sync().clearFaults();
         }
-        ground.awaitHealthy();
+        context.awaitHealthy();
         return during;
     }
 
-    private static double rate(FaultContext ground) throws InterruptedException {
+    private static double rate(FaultContext context) throws InterruptedException {
         var began = System.nanoTime();
-        var acknowledged = ground.acknowledged();
-        ground.pause(MEASURED);
-        return (ground.acknowledged() - acknowledged) * 1e9 / (System.nanoTime() - began);
+        var acknowledged = context.acknowledged();
+        context.pause(MEASURED);
+        return (context.acknowledged() - acknowledged) * 1e9 / (System.nanoTime() - began);
     }
 
     private record Rates(double before, double slow, double after) {

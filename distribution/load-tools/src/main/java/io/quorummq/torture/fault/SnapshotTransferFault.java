@@ -40,56 +40,56 @@ final class SnapshotTransferFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var placement = ground.cluster().placement();
-        if (ground.shard() == 0 || !placement.isPartial()) {
-            interruptTransfer(ground);
+    public void inject(FaultContext context) throws Exception {
+        var placement = context.cluster().placement();
+        if (context.shard() == 0 || !placement.isPartial()) {
+            interruptTransfer(context);
             return;
         }
         // The follower's replica would otherwise be rebuilt on another node while it is down.
         placement.beginMaintenance();
-        interruptTransfer(ground);
+        interruptTransfer(context);
         placement.endMaintenance();
     }
 
-    private static void interruptTransfer(FaultContext ground) throws Exception {
-        var away = FaultTargetRole.FOLLOWER.pickNode(ground);
-        var others = ground.replicasExcept(away);
-        ground.markDisruption();
+    private static void interruptTransfer(FaultContext context) throws Exception {
+        var away = FaultTargetRole.FOLLOWER.pickNode(context);
+        var others = context.replicasExcept(away);
+        context.markDisruption();
         away.kill();
-        ground.awaitService();
-        var installed = snapshotTransfers(away, ground.shard());
-        try (var ballast = FillerQueue.create(ground)) {
-            awaitPurge(ground, ballast, others);
+        context.awaitService();
+        var installed = snapshotTransfers(away, context.shard());
+        try (var ballast = FillerQueue.create(context)) {
+            awaitPurge(context, ballast, others);
             away.start();
-            killDuringTransfer(ground, away);
-            ground.awaitHealthy();
-            ground.awaitService();
+            killDuringTransfer(context, away);
+            context.awaitHealthy();
+            context.awaitService();
         }
-        ReplicaAdmin.awaitEqual(ground);
-        if (snapshotTransfers(away, ground.shard()) == installed) {
+        ReplicaAdmin.awaitEqual(context);
+        if (snapshotTransfers(away, context.shard()) == installed) {
             throw new FaultFailure("%s rejoined after a long downtime without a snapshot transfer:%n%s"
                     .formatted(away.label(), away.recentOutput()));
         }
     }
 
     /** Adds data until each of the other nodes has purged its current Raft log segment. */
-    private static void awaitPurge(FaultContext ground, FillerQueue ballast, List<LocalNode> others) throws Exception {
+    private static void awaitPurge(FaultContext context, FillerQueue ballast, List<LocalNode> others) throws Exception {
         var newest = new HashMap<LocalNode, Long>();
         for (var node : others) {
-            var segments = NodeFiles.of(node, ground.shard()).segments();
+            var segments = NodeFiles.of(node, context.shard()).segments();
             newest.put(node, firstIndex(segments, segments.size() - 1));
         }
         for (int added = 0;
-                added < BALLAST_MEGABYTES_MAX && !isPurged(newest, ground.shard());
+                added < BALLAST_MEGABYTES_MAX && !isPurged(newest, context.shard());
                 added += BALLAST_MEGABYTES) {
             ballast.add(BALLAST_MEGABYTES);
         }
         FaultWaits.until(
-                ground,
+                context,
                 PURGED_MAX,
                 "the other nodes have not purged their Raft logs",
-                () -> isPurged(newest, ground.shard()));
+                () -> isPurged(newest, context.shard()));
     }
 
     private static boolean isPurged(Map<LocalNode, Long> newest, int shard) throws IOException {
@@ -105,17 +105,17 @@ final class SnapshotTransferFault implements Fault {
         return NodeFiles.firstIndex(segments.get(at)).orElseThrow();
     }
 
-    private static void killDuringTransfer(FaultContext ground, LocalNode away) throws Exception {
+    private static void killDuringTransfer(FaultContext context, LocalNode away) throws Exception {
         var begun = FaultWaits.holdsWithin(
-                ground,
+                context,
                 BEGUN_MAX,
-                () -> Files.exists(NodeFiles.of(away, ground.shard()).installation()));
-        var killed = ground.random().nextBoolean() ? away : ground.awaitLeader(FaultWaits.WHOLE_MAX);
-        ground.note("%s is killed %s"
+                () -> Files.exists(NodeFiles.of(away, context.shard()).installation()));
+        var killed = context.random().nextBoolean() ? away : context.awaitLeader(FaultWaits.RECOVERY_MAX);
+        context.note("%s is killed %s"
                 .formatted(
                         killed.label(),
                         begun ? "during the snapshot transfer to " + away.label() : "after the snapshot transfer"));
-        ground.markDisruption();
+        context.markDisruption();
         killed.kill();
         killed.start();
     }

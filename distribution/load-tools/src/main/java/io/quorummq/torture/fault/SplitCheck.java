@@ -16,7 +16,7 @@ final class SplitCheck implements AutoCloseable {
     /** More than an address keeps in memory, so that the split has page files to copy. */
     private static final int FILLER_MEGABYTES = 24;
 
-    private final FaultContext ground;
+    private final FaultContext context;
     private final Credential tenant;
     private final QueueAdmin moving;
     private final QueueAdmin staying;
@@ -25,11 +25,11 @@ final class SplitCheck implements AutoCloseable {
     private long tenantQueues;
     private long sourceQueues;
 
-    SplitCheck(FaultContext ground, Credential tenant) throws InterruptedException {
-        this.ground = ground;
+    SplitCheck(FaultContext context, Credential tenant) throws InterruptedException {
+        this.context = context;
         this.tenant = tenant;
-        this.moving = new QueueAdmin(ground, tenant);
-        this.staying = new QueueAdmin(ground, ground.loginOn(ground.shard()));
+        this.moving = new QueueAdmin(context, tenant);
+        this.staying = new QueueAdmin(context, context.loginOn(context.shard()));
         this.queues = List.of(
                 new VerifiedQueue(moving, QUEUE, tenant.tenant() + "-moving-"),
                 new VerifiedQueue(staying, QUEUE, tenant.tenant() + "-staying-"));
@@ -43,19 +43,19 @@ final class SplitCheck implements AutoCloseable {
                 queue.fill();
             }
         }
-        for (var login : List.of(tenant, ground.loginOn(ground.shard()))) {
-            var filler = FillerQueue.create(ground, login);
+        for (var login : List.of(tenant, context.loginOn(context.shard()))) {
+            var filler = FillerQueue.create(context, login);
             fillers.add(filler);
             filler.add(FILLER_MEGABYTES);
         }
         tenantQueues = moving.callWithRetry("list the queues", cmq -> cmq.call("ListQueue", Map.of()))
                 .number("totalCount");
-        sourceQueues = queuesOn(ground.shard());
+        sourceQueues = queuesOn(context.shard());
     }
 
     /** Fails unless only the given shard has the tenant and both tenants have exactly their messages. Deletes the queues. */
     void verify(int owner) throws Exception {
-        var listed = ground.cluster().shards().list().shards().stream()
+        var listed = context.cluster().shards().list().shards().stream()
                 .filter(shard -> shard.tenants().contains(tenant.tenant().value()))
                 .map(ShardListing.Entry::shard)
                 .toList();
@@ -63,7 +63,7 @@ final class SplitCheck implements AutoCloseable {
             throw new FaultFailure("tenant %s should be on shard %d, but shard list has it on %s"
                     .formatted(tenant.tenant(), owner, listed));
         }
-        if (owner != ground.shard()) {
+        if (owner != context.shard()) {
             requireQueuesMoved(owner);
         }
         for (var filler : fillers) {
@@ -79,13 +79,13 @@ final class SplitCheck implements AutoCloseable {
 
     /** The layout is only a hint for routing, so this asks the engines how many queues they hold. */
     private void requireQueuesMoved(int target) throws Exception {
-        var left = queuesOn(ground.shard());
+        var left = queuesOn(context.shard());
         var arrived = queuesOn(target);
         if (left > sourceQueues - tenantQueues || arrived < tenantQueues || arrived >= sourceQueues) {
             throw new FaultFailure(
                     "shard %d had %d queues, at least %d of them of tenant %s; after the split it has %d, and shard %d has %d"
                             .formatted(
-                                    ground.shard(),
+                                    context.shard(),
                                     sourceQueues,
                                     tenantQueues,
                                     tenant.tenant(),
@@ -93,12 +93,12 @@ final class SplitCheck implements AutoCloseable {
                                     target,
                                     arrived));
         }
-        ground.note("of %d queues, %d stayed and %d moved".formatted(sourceQueues, left, arrived));
+        context.note("of %d queues, %d stayed and %d moved".formatted(sourceQueues, left, arrived));
     }
 
     private long queuesOn(int shard) throws Exception {
-        return (long) ground.cluster()
-                .awaitLeader(shard, FaultWaits.WHOLE_MAX)
+        return (long) context.cluster()
+                .awaitLeader(shard, FaultWaits.RECOVERY_MAX)
                 .metrics()
                 .ofShard(shard)
                 .limitUsed("queues-max");

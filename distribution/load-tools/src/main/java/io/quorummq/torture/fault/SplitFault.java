@@ -31,35 +31,35 @@ final class SplitFault extends AbstractSplitFault {
 
     /** A cancelled split would leave a sending tenant on a shard that {@link OwnerOutageFault} takes down. */
     @Override
-    public List<Integer> targetShards(FaultContext ground) {
-        var excluded = ground.spreadTenant().map(SpreadTarget::rangeShards).orElse(List.of());
-        return ground.loadedShards().stream()
+    public List<Integer> targetShards(FaultContext context) {
+        var excluded = context.spreadTenant().map(SpreadTarget::rangeShards).orElse(List.of());
+        return context.loadedShards().stream()
                 .filter(shard -> !excluded.contains(shard))
                 .toList();
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        var number = splits.nextNumber(ground);
+    public void inject(FaultContext context) throws Exception {
+        var number = splits.nextNumber(context);
         if (number.isEmpty()) {
             return;
         }
-        var tenant = ground.startTenant();
-        ground.awaitService();
-        try (var check = new SplitCheck(ground, tenant)) {
+        var tenant = context.startTenant();
+        context.awaitService();
+        try (var check = new SplitCheck(context, tenant)) {
             check.fill();
-            ground.pauseConsumers();
+            context.pauseConsumers();
             try {
-                ground.pause(BACKLOG_TIME);
+                context.pause(BACKLOG_TIME);
             } finally {
-                ground.resumeConsumers();
+                context.resumeConsumers();
             }
-            var split =
-                    splits.run(ground, number.getAsLong(), role, tenant.tenant().value());
+            var split = splits.run(
+                    context, number.getAsLong(), role, tenant.tenant().value());
             var owner = split.step() == SplitStep.FINISHED ? split.target() : split.source();
             check.verify(owner);
-            ground.tenantSettled(owner);
+            context.tenantSettled(owner);
         }
-        ReplicaAdmin.awaitEqual(ground);
+        ReplicaAdmin.awaitEqual(context);
     }
 }

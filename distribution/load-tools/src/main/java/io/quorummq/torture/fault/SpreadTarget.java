@@ -108,11 +108,11 @@ public final class SpreadTarget {
     }
 
     /** Returns the number of messages in the outboxes of a shard. Waits until the shard's leader reports it. */
-    long outboxMessages(FaultContext ground, int shard) throws Exception {
+    long outboxMessages(FaultContext context, int shard) throws Exception {
         var messages = new AtomicLong();
-        FaultWaits.until(ground, FaultWaits.WHOLE_MAX, "shard " + shard + " has not reported its outboxes", () -> {
+        FaultWaits.until(context, FaultWaits.RECOVERY_MAX, "shard " + shard + " has not reported its outboxes", () -> {
             try {
-                var leader = cluster.awaitLeader(shard, FaultWaits.WHOLE_MAX);
+                var leader = cluster.awaitLeader(shard, FaultWaits.RECOVERY_MAX);
                 var metrics = leader.metrics().ofShard(shard);
                 messages.set((long) metrics.sum(OUTBOX_MESSAGES));
                 return metrics.lines().stream().anyMatch(line -> line.startsWith(OUTBOX_MESSAGES));
@@ -124,13 +124,13 @@ public final class SpreadTarget {
     }
 
     /** Waits until every shard of the tenant has reported empty outboxes. The producers must have stopped. */
-    public void awaitEmptyOutboxes(FaultContext ground) throws Exception {
+    public void awaitEmptyOutboxes(FaultContext context) throws Exception {
         for (int shard : shards()) {
             FaultWaits.until(
-                    ground,
+                    context,
                     FORWARDING_MAX,
                     "the outboxes of shard " + shard + " are not empty",
-                    () -> outboxMessages(ground, shard) == 0);
+                    () -> outboxMessages(context, shard) == 0);
         }
     }
 }

@@ -50,19 +50,19 @@ final class TransactionLeakFault implements Fault {
     }
 
     @Override
-    public void inject(FaultContext ground) throws Exception {
-        try (var admin = new QueueAdmin(ground)) {
+    public void inject(FaultContext context) throws Exception {
+        try (var admin = new QueueAdmin(context)) {
             admin.perform("create " + QUEUE, cmq -> cmq.createQueue(QUEUE, Map.of()));
-            overfill(ground, admin, "one core transaction", List.of(JmsProtocol.CORE));
-            overfill(ground, admin, "one AMQP transaction", List.of(JmsProtocol.AMQP));
+            overfill(context, admin, "one core transaction", List.of(JmsProtocol.CORE));
+            overfill(context, admin, "one AMQP transaction", List.of(JmsProtocol.AMQP));
             overfill(
-                    ground,
+                    context,
                     admin,
                     MANY + " transactions",
                     IntStream.range(0, MANY).mapToObj(JmsProtocol::alternating).toList());
             admin.deleteAll(List.of(QUEUE));
         }
-        new GatewayCheck(ground).requireAllServe();
+        new GatewayCheck(context).requireAllServe();
     }
 
     /**
@@ -70,19 +70,19 @@ final class TransactionLeakFault implements Fault {
      *
      * @param protocols one transaction is opened over each element
      */
-    private static void overfill(FaultContext ground, QueueAdmin admin, String what, List<JmsProtocol> protocols)
+    private static void overfill(FaultContext context, QueueAdmin admin, String what, List<JmsProtocol> protocols)
             throws Exception {
-        ground.markDisruption();
-        LeaderClients.run(ground, (leader, isAfterFailover) -> {
+        context.markDisruption();
+        LeaderClients.run(context, (leader, isAfterFailover) -> {
             admin.perform("clear " + QUEUE, cmq -> cmq.clearQueue(QUEUE));
             var messages = (long) leader.metrics().ofShard(0).sum(LIMIT) / LIMIT_BYTES_PER_MESSAGE;
             long committed;
-            try (var transactions = new OpenTransactions(ground, QUEUE)) {
+            try (var transactions = new OpenTransactions(context, QUEUE)) {
                 for (var protocol : protocols) {
                     transactions.add(protocol, messages / protocols.size());
                 }
                 var heap = LiveHeap.of(leader);
-                new LeakCheck(ground).requireService();
+                new LeakCheck(context).requireService();
                 committed = transactions.commitAll();
                 if (transactions.rejected() == 0) {
                     throw new FaultFailure(
@@ -90,20 +90,20 @@ final class TransactionLeakFault implements Fault {
                                             + "exceeded a transaction limit")
                                     .formatted(messages, what));
                 }
-                ground.note("%s: %d rejected by %s; live heap of the leader: %d MB"
+                context.note("%s: %d rejected by %s; live heap of the leader: %d MB"
                         .formatted(what, transactions.rejected(), transactions.limits(), heap.megabytes()));
             }
-            try (var next = new OpenTransactions(ground, QUEUE)) {
+            try (var next = new OpenTransactions(context, QUEUE)) {
                 next.add(protocols.get(0), messages / MANY);
                 committed += next.commitAll();
                 if (next.rejected() > 0) {
                     throw new FaultFailure("transactions that have ended still count against " + next.limits());
                 }
             }
-            requireCount(ground, admin, committed);
+            requireCount(context, admin, committed);
             // The earlier rounds leave their messages for the next round to clear.
             if (protocols.size() == MANY) {
-                var received = drain(ground, committed);
+                var received = drain(context, committed);
                 if (received != committed) {
                     throw new FaultFailure("queue %s delivered %d messages, but %d were committed"
                             .formatted(QUEUE, received, committed));
@@ -116,19 +116,19 @@ final class TransactionLeakFault implements Fault {
      * Fails unless the queue reports the committed number of messages. The failure also states how many messages the
      * queue delivers, which distinguishes a wrong count from lost messages.
      */
-    private static void requireCount(FaultContext ground, QueueAdmin admin, long committed) throws Exception {
+    private static void requireCount(FaultContext context, QueueAdmin admin, long committed) throws Exception {
         try {
             admin.await("the count is wrong", unused -> admin.messagesIn(QUEUE) == committed);
         } catch (FaultFailure wrongCount) {
             var reported = admin.messagesIn(QUEUE);
             throw new FaultFailure("queue %s reported %d messages and delivered %d, but %d were committed"
-                    .formatted(QUEUE, reported, drain(ground, committed), committed));
+                    .formatted(QUEUE, reported, drain(context, committed), committed));
         }
     }
 
     /** Receives until the queue is empty and returns the number of messages. Waits longer while expected ones are missing. */
-    private static long drain(FaultContext ground, long expected) throws JMSException {
-        try (var connections = new HeldConnections(ground)) {
+    private static long drain(FaultContext context, long expected) throws JMSException {
+        try (var connections = new HeldConnections(context)) {
             var session = connections.open(JmsProtocol.CORE).createSession(Session.SESSION_TRANSACTED);
             var consumer = session.createConsumer(session.createQueue(QUEUE));
             var received = 0L;

@@ -25,11 +25,11 @@ final class UnreachableConsumerCheck {
     private static final String CORE = "vanished-core";
     private static final String AMQP = "vanished-amqp";
 
-    private final FaultContext ground;
+    private final FaultContext context;
     private final ClusterEndpoints access;
 
-    UnreachableConsumerCheck(FaultContext ground, ClusterEndpoints access) {
-        this.ground = ground;
+    UnreachableConsumerCheck(FaultContext context, ClusterEndpoints access) {
+        this.context = context;
         this.access = access;
     }
 
@@ -90,7 +90,7 @@ final class UnreachableConsumerCheck {
 
     private void requireMessage(MessageConsumer consumer, String queue) throws JMSException {
         FaultWaits.awaitMessage(
-                ground,
+                context,
                 consumer,
                 COMES_AGAIN_MAX,
                 "no message was received from queue " + queue + " within " + COMES_AGAIN_MAX.toSeconds() + " s");

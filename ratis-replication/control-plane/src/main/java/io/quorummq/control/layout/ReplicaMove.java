@@ -60,7 +60,7 @@ public record ReplicaMove(int shard, Optional<Member> from, Optional<Member> to,
     }
 
     /** Returns the member that joins the shard, if any. */
-    public Optional<Member> newcomer() {
+    public Optional<Member> addedMember() {
         return to.map(node ->
                 new Member(replica, node.label(), node.host(), ReplicationSettings.shardPort(node.port(), shard)));
     }
@@ -76,7 +76,7 @@ public record ReplicaMove(int shard, Optional<Member> from, Optional<Member> to,
                         .anyMatch(member -> member.label().equals(to.get().label()))) {
             return Optional.empty();
         }
-        newcomer().ifPresent(next::add);
+        addedMember().ifPresent(next::add);
         return Optional.of(next);
     }
 

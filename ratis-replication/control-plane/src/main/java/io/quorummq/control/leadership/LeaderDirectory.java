@@ -61,7 +61,7 @@ public final class LeaderDirectory implements NodeService {
     private static final class Source {
         private String text = "";
         private Map<Integer, ReportedLeader> leaders = Map.of();
-        private boolean isAsked;
+        private boolean isQueryPending;
         private boolean hasFailed;
         private long respondedAt;
     }
@@ -169,8 +169,8 @@ public final class LeaderDirectory implements NodeService {
     }
 
     private void ask(Member node, Source source) {
-        if (!source.isAsked && !isClosed && isActive.getAsBoolean()) {
-            source.isAsked = true;
+        if (!source.isQueryPending && !isClosed && isActive.getAsBoolean()) {
+            source.isQueryPending = true;
 
             BackgroundTasks.whenDone(
                     Call.of(LEADERS, new LeadersRequest(source.text)).sendTo(peers, node.peerAddress()),
@@ -179,7 +179,7 @@ public final class LeaderDirectory implements NodeService {
     }
 
     private synchronized void onResponse(Member node, Source source, @Nullable String response) {
-        source.isAsked = false;
+        source.isQueryPending = false;
         source.hasFailed = response == null;
         source.text = response == null ? "" : response;
         source.leaders = parse(source.text);

@@ -23,7 +23,7 @@ final class ShardRoute {
     private final Readiness readiness;
     private final RoutePolicy policy;
     private final SilentMemberCheck silentMembers;
-    private final String refuses;
+    private final String rejectionText;
     private Route route = Route.CLOSED;
     private volatile Optional<String> problem = Optional.empty();
 
@@ -33,7 +33,7 @@ final class ShardRoute {
         readiness = new Readiness(nanoTicker);
         policy = new RoutePolicy(checks, nanoTicker);
         silentMembers = new SilentMemberCheck(node -> gateway.closeRelayedFrom(shard.number(), node));
-        refuses = "refuses JMS, AMQP, STOMP and MQTT connections" + forShard();
+        rejectionText = "refuses JMS, AMQP, STOMP and MQTT connections" + forShard();
     }
 
     private String forShard() {
@@ -58,7 +58,7 @@ final class ShardRoute {
         if (wasInContact && !readiness.isInContact()) {
             LOG.warn(
                     "This node {} and is not ready, because it {}",
-                    refuses,
+                    rejectionText,
                     group.isPresent() ? "cannot reach a leader" : "does not currently take part in its cluster");
         }
         logChange(next, group);
@@ -79,7 +79,7 @@ final class ShardRoute {
 
     private void logChange(Route next, Optional<GroupView> group) {
         if (!policy.problem().equals(problem)) {
-            policy.problem().ifPresent(reason -> LOG.warn("This node {}, because {}", refuses, reason));
+            policy.problem().ifPresent(reason -> LOG.warn("This node {}, because {}", rejectionText, reason));
         }
         if (next instanceof Route.Relay && !next.equals(route)) {
             group.flatMap(GroupView::otherLeader)
@@ -102,6 +102,6 @@ final class ShardRoute {
 
     /** Returns why this node cannot relay connections to the shard's leader. May be called on any thread. */
     Optional<String> warning() {
-        return problem.map(reason -> refuses + ", because " + reason);
+        return problem.map(reason -> rejectionText + ", because " + reason);
     }
 }

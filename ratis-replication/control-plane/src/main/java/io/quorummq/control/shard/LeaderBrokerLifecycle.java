@@ -144,13 +144,13 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     }
 
     /** Stops the broker, after first making it inaccessible to callers. */
-    public void deactivate(Consumer<ShardEngine> way) {
+    public void deactivate(Consumer<ShardEngine> stopper) {
         var last = serving;
         serving = null;
         sealed = null;
         change.signal();
         if (last != null) {
-            way.accept(last.engine());
+            stopper.accept(last.engine());
         }
     }
 }

@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HalfMessageQueue implements HalfMessages {
     private static final Logger LOG = LoggerFactory.getLogger(HalfMessageQueue.class);
-    private static final int AT_A_LOOK_MAX = 1000;
+    private static final int MESSAGES_PER_SCAN_MAX = 1000;
 
     /** The number of producers whose check-backs may be on their way to other shards. */
     private static final int REMOTE_LISTENERS_MAX = 100;
@@ -329,12 +329,12 @@ final class HalfMessageQueue implements HalfMessages {
         for (var listener : listeners) {
             var replies = new ReplyQueues(server).find(listener);
             if (replies.isPresent()) {
-                sendCheckBacks(replies.get(), checkBacks.takeDue(listener, AT_A_LOOK_MAX, clock.millis()));
+                sendCheckBacks(replies.get(), checkBacks.takeDue(listener, MESSAGES_PER_SCAN_MAX, clock.millis()));
             } else if (askedElsewhere.size() < REMOTE_LISTENERS_MAX && server.locateQueue(listener.replyTo()) == null) {
                 askElsewhere(listener, otherShards);
             }
         }
-        var abandoned = checkBacks.abandoned(AT_A_LOOK_MAX, clock.millis());
+        var abandoned = checkBacks.abandoned(MESSAGES_PER_SCAN_MAX, clock.millis());
         if (!abandoned.isEmpty()) {
             LOG.warn(
                     "Queue {}: rolling back {} half messages because their producers did not respond"
@@ -349,7 +349,7 @@ final class HalfMessageQueue implements HalfMessages {
 
     /** A check-back counts only when another shard has sent it. */
     private void askElsewhere(HalfMessage.Sender listener, RemoteCheckBacks otherShards) {
-        var due = checkBacks.due(listener, AT_A_LOOK_MAX, clock.millis());
+        var due = checkBacks.due(listener, MESSAGES_PER_SCAN_MAX, clock.millis());
         if (due.isEmpty() || otherShards.shardsOf(listener.replyTo()).isEmpty() || !askedElsewhere.add(listener)) {
             return;
         }

@@ -22,8 +22,8 @@ import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.message.NewMessage;
-import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.trace.TraceStage;
@@ -49,7 +49,8 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
  * Stores messages directly in a target queue, bypassing the diverts, filters and other queues of its address, and
  * removes them from a source queue.
  */
-record MessageTransferService(ActiveMQServer server, SendPolicy policy, SendPolicies plugins, InstantSource clock) {
+record MessageTransferService(
+        ActiveMQServer server, SendPolicy policy, MessagePolicyCheck plugins, InstantSource clock) {
     /** Stores a new message in the queue. The result completes when the message is durable. */
     CompletionStage<MessageId> put(Queue target, NewMessage original, String account) throws Exception {
         var accepted = plugins.apply(account, target.getAddress().toString(), original);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -99,7 +99,7 @@ final class MessageView {
     }
 
     private static Body body(Message message, int length) {
-        if (length == 0 || BodySizeLimit.of(message) > BODY_BYTES_MAX) {
+        if (length == 0 || ConversionSizeLimit.of(message) > BODY_BYTES_MAX) {
             return new Body("", false, true);
         }
         var body = MessageBody.of(message);

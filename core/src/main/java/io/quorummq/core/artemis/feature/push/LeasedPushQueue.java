@@ -9,7 +9,7 @@ import io.quorummq.core.artemis.queue.ReceivedMessageReader;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.storage.StorageOperation;
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
@@ -83,7 +83,7 @@ final class LeasedPushQueue implements PushQueue {
     /** Leases every message, including one that is too large to be read. */
     private final ReceivedMessageReader<LeasedPushMessage> reading = new ReceivedMessageReader<>() {
         @Override
-        public boolean canRead(MessageReference ref, BodySizeLimit sizes) {
+        public boolean canRead(MessageReference ref, ConversionSizeLimit sizes) {
             return true;
         }
 
@@ -201,7 +201,7 @@ final class LeasedPushQueue implements PushQueue {
 
     /** Returns the reason why a message cannot be pushed, if there is one. */
     private Optional<String> unpushableReason(MessageReference ref) {
-        if (!new BodySizeLimit(context.budget()).fitsCmq(ref)) {
+        if (!new ConversionSizeLimit(context.budget()).fitsCmq(ref)) {
             return Optional.of("too large to be pushed");
         }
         return isTooOld(ref) ? Optional.of("too old") : Optional.empty();
@@ -220,7 +220,7 @@ final class LeasedPushQueue implements PushQueue {
         return new PushMessage(
                 MessageMapper.visibleId(message, leased.ref().getMessageID()),
                 leased.handle(),
-                BodySizeLimit.of(message) + message.getMemoryEstimate(),
+                ConversionSizeLimit.of(message) + message.getMemoryEstimate(),
                 () -> {
                     var body = MessageBody.of(message);
                     return new PushMessage.Body(body.text(), body.isBase64());

@@ -123,7 +123,7 @@ final class Attachments {
     private void onAttached(List<Attachment> parts, QueueConfiguration real) {
         attached = parts;
         isNonDestructive = Boolean.TRUE.equals(real.isNonDestructive());
-        queue.resemble(real);
+        queue.copySettingsOf(real);
         client.queues().remember(real);
         feed.prompt();
         if (context.server().getConfiguration().getWildcardConfiguration().isWild(real.getAddress())) {

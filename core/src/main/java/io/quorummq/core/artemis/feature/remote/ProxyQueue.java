@@ -71,7 +71,7 @@ final class ProxyQueue extends QueueImpl {
     }
 
     /** Takes on the properties of the real queue that protocols ask for. */
-    void resemble(QueueConfiguration real) {
+    void copySettingsOf(QueueConfiguration real) {
         queueConfiguration
                 .setAddress(real.getAddress())
                 .setRoutingType(real.getRoutingType())

@@ -227,7 +227,7 @@ public final class RemoteNames {
         queues.remember(queue);
         var created = new ProxyQueue(
                 client, new ConsumerRequest(0, queue.getName(), null, 0, false, false, null, false, false));
-        created.resemble(queue);
+        created.copySettingsOf(queue);
         return created;
     }
 

@@ -39,11 +39,11 @@ final class RemoteReplies {
     private final RemoteContext context;
     private final ReplyWindow memory;
     private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
-    private final Map<String, Place> places = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, Location> locations = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Place> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Location> eldest) {
             var isSurplus = size() > REMEMBERED_MAX;
             if (isSurplus) {
                 context.owners().forgetRemoteTemporary(eldest.getKey());
@@ -52,7 +52,7 @@ final class RemoteReplies {
         }
     });
 
-    private record Place(int shard, long foundNanos) {}
+    private record Location(int shard, long foundNanos) {}
 
     /** Sends a reply when its transaction has committed. */
     static final class PendingReply extends TransactionOperationAbstract {
@@ -74,13 +74,13 @@ final class RemoteReplies {
     }
 
     boolean wasFound(SimpleString address) {
-        return places.containsKey(address.toString());
+        return locations.containsKey(address.toString());
     }
 
     /** Asks the other shards for a temporary address. One that is unavailable has lost its temporary addresses. */
     boolean find(RemoteClient client, SimpleString address) throws Exception {
         var name = address.toString();
-        var known = places.get(name);
+        var known = locations.get(name);
         if (known != null && Poller.SYSTEM.since(known.foundNanos()).compareTo(TRUSTED_MAX) < 0) {
             return true;
         }
@@ -100,9 +100,9 @@ final class RemoteReplies {
         var shard = client.block(found);
         if (shard.isPresent()) {
             context.owners().addRemoteTemporary(name, client.tenant());
-            places.put(name, new Place(shard.get(), System.nanoTime()));
+            locations.put(name, new Location(shard.get(), System.nanoTime()));
         } else if (known != null) {
-            places.remove(name);
+            locations.remove(name);
             context.owners().forgetRemoteTemporary(name);
         }
         return shard.isPresent();
@@ -136,11 +136,12 @@ final class RemoteReplies {
             EncodedMessage encoded,
             @Nullable Transaction tx)
             throws Exception {
-        var place = places.get(address.toString());
-        if (place == null) {
+        var location = locations.get(address.toString());
+        if (location == null) {
             throw new ActiveMQNonExistentQueueException("temporary queue " + address + " no longer exists");
         }
-        Supplier<CompletableFuture<Void>> transfer = () -> transfer(client, place.shard(), address, routing, encoded);
+        Supplier<CompletableFuture<Void>> transfer =
+                () -> transfer(client, location.shard(), address, routing, encoded);
         if (tx == null) {
             context.responses().hold(context.server().getStorageManager().getContext(), transfer.get());
         } else {
@@ -178,9 +179,9 @@ final class RemoteReplies {
                     .log("Dropped a message for temporary queue {} of another shard: {}", address, cause.getMessage());
             context.engine().drops().add(MessageEnd.REPLY_FAILED, address, 1);
             // The next send then looks for the queue again, and fails if it is gone.
-            places.computeIfPresent(
+            locations.computeIfPresent(
                     address.toString(),
-                    (same, place) -> new Place(place.shard(), System.nanoTime() - TRUSTED_MAX.toNanos()));
+                    (same, location) -> new Location(location.shard(), System.nanoTime() - TRUSTED_MAX.toNanos()));
         }
         return null;
     }

@@ -12,7 +12,7 @@ import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
-import io.quorummq.core.message.SendPolicies;
+import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.PublishedMessage;
@@ -42,7 +42,7 @@ public final class ArtemisTopics implements TopicBroker {
     private final HttpDeliveries deliveries;
     private final CallerPermissions permissions;
     private final CmqTopicPublisher publisher;
-    private final SendPolicies policies;
+    private final MessagePolicyCheck policies;
     private final ProvisionalCounts counts;
     private final InstantSource clock;
     private final FutureExecutor control;
@@ -75,7 +75,7 @@ public final class ArtemisTopics implements TopicBroker {
     }
 
     @Override
-    public SendPolicies policies() {
+    public MessagePolicyCheck policies() {
         return policies;
     }
 

@@ -49,10 +49,10 @@ import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
-import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.queue.AttributeLevels;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
@@ -182,7 +182,7 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
-    public SendPolicies policies() {
+    public MessagePolicyCheck policies() {
         return context.part(PluginEngine.class);
     }
 

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.protocol.cmq;
 import io.quorummq.core.artemis.message.convert.ConversionCost;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.ReceivedMessageReader;
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -47,7 +47,7 @@ final class ReservingReader implements ReceivedMessageReader<Delivery> {
     }
 
     @Override
-    public boolean canRead(MessageReference ref, BodySizeLimit sizes) {
+    public boolean canRead(MessageReference ref, ConversionSizeLimit sizes) {
         return OF_CMQ.canRead(ref, sizes) && reserve(ConversionCost.ofResponse(ref.getMessage()));
     }
 

@@ -182,14 +182,14 @@ public final class QueueLookup {
      *     use
      */
     public Optional<GateQueue> targetOf(Message message, SimpleString address) throws ActiveMQException {
-        var bearer = queueNamed(address).orElse(null);
-        if (bearer != null
-                && !isAt(address, bearer)
+        var namesake = queueNamed(address).orElse(null);
+        if (namesake != null
+                && !isAt(address, namesake)
                 && RoutingTypes.of(message) != RoutingType.MULTICAST
                 && bindings(address).isEmpty()) {
-            throw nameTaken(address, bearer);
+            throw nameTaken(address, namesake);
         }
-        return queueAt(address, bearer).filter(queue -> {
+        return queueAt(address, namesake).filter(queue -> {
             var type = RoutingTypes.of(message);
             return type == null || type == queue.getRoutingType();
         });
@@ -203,11 +203,11 @@ public final class QueueLookup {
         return queueAt(destination, queueNamed(destination).orElse(null));
     }
 
-    private Optional<GateQueue> queueAt(SimpleString destination, @Nullable Queue bearer) {
+    private Optional<GateQueue> queueAt(SimpleString destination, @Nullable Queue namesake) {
         var isQualified = CompositeAddress.isFullyQualified(destination);
-        if (bearer != null && isAt(destination, bearer)) {
-            var isOneSubscriber = !isQualified && !QueueAddress.isPlain(bearer) && isGoverned(bearer);
-            return bearer instanceof GateQueue gate && !isOneSubscriber ? Optional.of(gate) : Optional.empty();
+        if (namesake != null && isAt(destination, namesake)) {
+            var isOneSubscriber = !isQualified && !QueueAddress.isPlain(namesake) && isGoverned(namesake);
+            return namesake instanceof GateQueue gate && !isOneSubscriber ? Optional.of(gate) : Optional.empty();
         }
         var address = isQualified ? null : server.getAddressInfo(destination);
         if (address == null || !address.getRoutingTypes().contains(RoutingType.ANYCAST)) {
@@ -242,9 +242,9 @@ public final class QueueLookup {
         if (wanted.getRoutingType() != RoutingType.ANYCAST || !wanted.isAutoCreated()) {
             return;
         }
-        var bearer = queueNamed(wanted.getName()).filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST);
-        if (bearer.isPresent()) {
-            throw nameTaken(wanted.getName(), bearer.get());
+        var namesake = queueNamed(wanted.getName()).filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST);
+        if (namesake.isPresent()) {
+            throw nameTaken(wanted.getName(), namesake.get());
         }
     }
 

@@ -26,7 +26,7 @@ public final class HiddenMessages implements DistantDelays {
     private final Queue queue;
     private final VisibilityTable<MessageReference> table;
     private final DelayEngine delays;
-    private final AtomicBoolean isAsked = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     public HiddenMessages(Queue queue, VisibilityTable<MessageReference> table, DelayEngine delays) {
         this.queue = queue;
@@ -106,7 +106,7 @@ public final class HiddenMessages implements DistantDelays {
     public void loaded(MessageReference ref) {
         if (ref.getScheduledDeliveryTime() > delays.nearUntil()
                 && ref.isDurable()
-                && isAsked.compareAndSet(false, true)) {
+                && isScheduled.compareAndSet(false, true)) {
             delays.moveToBuckets(queue, this);
         }
     }
@@ -114,7 +114,7 @@ public final class HiddenMessages implements DistantDelays {
     @Override
     public List<MessageReference> take(int most) {
         // Reset the flag before taking messages, so that any message added later triggers another move.
-        isAsked.set(false);
+        isScheduled.set(false);
         return table.takeLater(delays.nearUntil(), MessageReference::isDurable, most);
     }
 

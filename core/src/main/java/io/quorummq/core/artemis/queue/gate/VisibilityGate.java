@@ -33,7 +33,7 @@ public final class VisibilityGate {
     private final Queue queue;
     private final VisibilityTable<MessageReference> table;
     private final QueueRules rules;
-    private final QueuePositionJournal places;
+    private final QueuePositionJournal positions;
     private final InstantSource clock;
     private final DeadlineTimer alarm;
 
@@ -49,13 +49,13 @@ public final class VisibilityGate {
             Queue queue,
             VisibilityTable<MessageReference> table,
             QueueRules rules,
-            QueuePositionJournal places,
+            QueuePositionJournal positions,
             InstantSource clock,
             DeadlineTimer alarm) {
         this.queue = queue;
         this.table = table;
         this.rules = rules;
-        this.places = places;
+        this.positions = positions;
         this.clock = clock;
         this.alarm = alarm;
     }
@@ -150,7 +150,7 @@ public final class VisibilityGate {
         }
         if (scheduledAt != 0) {
             ref.setScheduledDeliveryTime(0);
-            places.arrivedLate(ref);
+            positions.arrivedLate(ref);
         }
         return false;
     }

@@ -7,14 +7,14 @@ import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MqttFields;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.message.MessageMetadata;
+import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.PropertyValue;
-import io.quorummq.core.message.SendPolicies;
 import io.quorummq.core.plugin.CheckedMessage;
 import io.quorummq.core.plugin.LoadedPlugin;
 import io.quorummq.core.plugin.PolicyUnavailableException;
@@ -36,7 +36,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** Runs the plugins of QuorumMQ's own API. Artemis does not know them, so they do not keep it from deferring queues. */
-public final class PluginEngine implements SendStep.Provider, SendPolicies {
+public final class PluginEngine implements SendStep.Provider, MessagePolicyCheck {
     private final ActiveMQServer server;
     private final Function<String, TenantName> owners;
     private final InstantSource clock;
@@ -53,7 +53,7 @@ public final class PluginEngine implements SendStep.Provider, SendPolicies {
         this.server = server;
         this.owners = owners;
         this.clock = clock;
-        this.bodyBytesMax = new BodySizeLimit(budget).cmqBytesMax();
+        this.bodyBytesMax = new ConversionSizeLimit(budget).cmqBytesMax();
         this.plugins = new ShardPlugins(List.of(), 0, clock, System::nanoTime);
     }
 
@@ -166,7 +166,7 @@ public final class PluginEngine implements SendStep.Provider, SendPolicies {
 
         @Override
         public byte[] body() throws MessageRejectedException {
-            var bytes = Math.max(BodySizeLimit.of(message), message.getEncodeSize());
+            var bytes = Math.max(ConversionSizeLimit.of(message), message.getEncodeSize());
             if (bytes > bytesMax) {
                 throw new MessageRejectedException(
                         "the message has " + bytes + " bytes; allowed for a policy that reads the body: " + bytesMax);

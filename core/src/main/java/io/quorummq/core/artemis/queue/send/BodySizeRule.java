@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.message.MessageBody;
 import io.quorummq.core.message.MessageSize;
 import io.quorummq.core.queue.SendRules;
@@ -20,7 +20,7 @@ public final class BodySizeRule {
     /** Rejects a message that is larger than the queue allows with error 4400/10230. */
     public static void check(SendRules rules, Message message) {
         if (rules.limitsSize()
-                && Math.max(message.getWholeMessageSize(), BodySizeLimit.of(message)) > rules.maxMessageBytes()) {
+                && Math.max(message.getWholeMessageSize(), ConversionSizeLimit.of(message)) > rules.maxMessageBytes()) {
             rules.checkSize(bodyBytes(message, rules.maxMessageBytes()));
         }
     }
@@ -31,7 +31,7 @@ public final class BodySizeRule {
      * encoding.
      */
     private static long bodyBytes(Message message, long bytesMax) {
-        var unread = BodySizeLimit.of(message);
+        var unread = ConversionSizeLimit.of(message);
         if (unread > 2 * bytesMax + PROPERTY_BYTES) {
             return unread;
         }

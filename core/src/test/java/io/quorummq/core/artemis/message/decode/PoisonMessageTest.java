@@ -18,7 +18,7 @@ import io.quorummq.core.artemis.engine.AmqpClient;
 import io.quorummq.core.artemis.engine.NestedAmqp;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.queue.ReceivedMessageReader;
-import io.quorummq.core.artemis.storage.message.BodySizeLimit;
+import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.visibility.Lease;
@@ -291,7 +291,7 @@ public final class PoisonMessageTest {
         engine.sendTo("errors", "healthy", Duration.ZERO);
         var failing = new ReceivedMessageReader<Delivery>() {
             @Override
-            public boolean canRead(MessageReference ref, BodySizeLimit sizes) {
+            public boolean canRead(MessageReference ref, ConversionSizeLimit sizes) {
                 failAtPoison(ref);
                 return true;
             }

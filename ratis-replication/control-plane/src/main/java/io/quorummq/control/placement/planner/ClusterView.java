@@ -176,7 +176,7 @@ final class ClusterView {
         return away * 3 > holders;
     }
 
-    boolean hasBrieflyAwayNode() {
-        return nodes.stream().anyMatch(NodeView::isBrieflyAway);
+    boolean hasRecentlyUnreachableNode() {
+        return nodes.stream().anyMatch(NodeView::isRecentlyUnreachable);
     }
 }

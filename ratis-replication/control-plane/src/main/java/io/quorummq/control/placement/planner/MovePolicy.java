@@ -51,7 +51,7 @@ final class MovePolicy {
             return true;
         }
         if (purpose == Purpose.BALANCE) {
-            return slots.hasActiveMove() || cluster.hasBrieflyAwayNode();
+            return slots.hasActiveMove() || cluster.hasRecentlyUnreachableNode();
         }
         return purpose == Purpose.HEAL && cluster.hasWideOutage();
     }

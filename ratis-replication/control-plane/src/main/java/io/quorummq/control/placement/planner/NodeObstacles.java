@@ -23,7 +23,7 @@ final class NodeObstacles {
             }
             if (!cluster.isHealingEnabled()) {
                 sentences.add(Phrases.silenceOf(node) + ", and its replicas are not rebuilt because healing is off.");
-            } else if (node.isBrieflyAway()) {
+            } else if (node.isRecentlyUnreachable()) {
                 sentences.add(Phrases.silenceOf(node) + (node.hasStoppedCleanly() ? " after a clean shutdown" : "")
                         + ", and its replicas are not rebuilt until it has been silent for "
                         + Phrases.duration(node.deadAfter()) + ".");

@@ -65,7 +65,7 @@ final class NodeView {
     }
 
     /** Returns whether the node is away but still expected to return. */
-    boolean isBrieflyAway() {
+    boolean isRecentlyUnreachable() {
         return isAway() && !isDead();
     }
 

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.core.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
-final class BodySizeLimitTest {
+final class ConversionSizeLimitTest {
     /** Otherwise adding a shard would leave stored messages that no client can receive. */
     @Test
     void limitsDoNotDependOnTheNumberOfShards() {
-        var ofOneShard = new BodySizeLimit(new MemoryBudget(512L << 20).dividedBy(8));
+        var ofOneShard = new ConversionSizeLimit(new MemoryBudget(512L << 20).dividedBy(8));
 
         assertThat(ofOneShard.fillsResponse(4 << 20)).isFalse();
         assertThat(ofOneShard.fillsResponse((4 << 20) + 1)).isTrue();

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * others. A message that is too large for that stays in its queue, without blocking other messages, until a suitable
  * client consumes it.
  */
-public final class BodySizeLimit implements ActiveMQServerMessagePlugin {
-    private static final Logger LOG = LoggerFactory.getLogger(BodySizeLimit.class);
+public final class ConversionSizeLimit implements ActiveMQServerMessagePlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(ConversionSizeLimit.class);
 
     private static final long CMQ_BYTES_MAX = 16 << 20;
 
@@ -32,7 +32,7 @@ public final class BodySizeLimit implements ActiveMQServerMessagePlugin {
         IN_LOG
     }
 
-    public BodySizeLimit(MemoryBudget budget) {
+    public ConversionSizeLimit(MemoryBudget budget) {
         this.budget = budget;
     }
 

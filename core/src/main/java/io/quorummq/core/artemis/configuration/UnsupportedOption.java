@@ -23,7 +23,7 @@ import org.apache.activemq.artemis.api.core.TransportConfiguration;
 record UnsupportedOption(String name, String property, Predicate<String> isIgnored, String reason) {
     private static final Predicate<String> ANY = Predicate.not(String::isEmpty);
     private static final Predicate<String> ENABLED = value -> !value.equalsIgnoreCase("false");
-    private static final String NO_CLUSTER = "every node relays its clients to the leader, which has all messages";
+    private static final String NO_CLUSTER = "every node relays its clients to the leader of their shard";
     private static final String CORE_FRAMES =
             "input before a login has a fixed limit, and later core frames may exceed 128 KB";
     private static final String STOMP_BODIES =

@@ -33,12 +33,12 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
             ignored(NEVER, "replication and failover are built in; see 'quorummq create --nodes'", "ha-policy"),
             ignored(
                     NEVER,
-                    "every node accepts clients and relays them to the leader, which has all messages",
+                    "every node accepts clients and relays them to the leader of their shard",
                     "cluster-connections",
                     "broadcast-groups"),
             ignored(
                     NEVER,
-                    "the leader serves all queues, so a message group always stays with its consumer",
+                    "one leader serves each queue, so a message group always stays with its consumer",
                     "grouping-handler"),
             ignored(
                     NEVER,

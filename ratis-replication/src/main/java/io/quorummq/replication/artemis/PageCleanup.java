@@ -2,9 +2,9 @@
 package io.quorummq.replication.artemis;
 
 import io.quorummq.core.artemis.storage.EnginePageCursorProvider;
+import io.quorummq.core.artemis.storage.StorageCallback;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.paging.PagingStore;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.impl.Page;
@@ -109,17 +109,10 @@ final class PageCleanup extends EnginePageCursorProvider {
      */
     @Override
     protected void onDeletePage(Page deleted) {
-        storage.afterCompleteOperations(new IOCallback() {
-            @Override
-            public void done() {
-                deleteRecords(deleted);
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                LOG.debug("Keeping the records of {} because its file was not deleted: {}", deleted, message);
-            }
-        });
+        storage.afterCompleteOperations(new StorageCallback(
+                () -> deleteRecords(deleted),
+                (code, message) ->
+                        LOG.debug("Keeping the records of {} because its file was not deleted: {}", deleted, message)));
     }
 
     private void deleteRecords(Page deleted) {

@@ -150,7 +150,7 @@ public record BackupMetadata(UUID cluster, List<TableHash> shards, Instant taken
     /** Finds a backup in a directory of backups. A scheduled backup is named *.partial until it has been verified. */
     private static Optional<Path> newestBackupIn(Path directory) {
         try (var entries = Files.list(directory)) {
-            return entries.filter(entry -> !entry.toString().endsWith(".partial"))
+            return entries.filter(entry -> !entry.toString().endsWith(ScheduledBackup.PARTIAL))
                     .filter(entry -> Files.exists(entry.resolve(FILE)))
                     .max(Comparator.comparing(BackupMetadata::takenOrEpoch));
         } catch (IOException | UncheckedIOException e) {

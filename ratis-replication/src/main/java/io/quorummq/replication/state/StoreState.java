@@ -161,12 +161,6 @@ public final class StoreState implements ReplicatedState, Replica {
         return now.verifications.at(index, now.store.applied().index());
     }
 
-    /** Returns the last hash that this replica computed since the files were opened. */
-    public Optional<TableHash> lastVerification() {
-        var now = opened;
-        return now == null ? Optional.empty() : now.verifications.last();
-    }
-
     @Override
     public long clockMillis() {
         return store().clockMillis();

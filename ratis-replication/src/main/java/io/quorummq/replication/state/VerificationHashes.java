@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.state;
 
-import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.store.TableHash;
 import java.util.ArrayList;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the hashes of this replica's state at the most recent verification entries, which are Raft log entries at which
@@ -19,7 +16,6 @@ final class VerificationHashes {
 
     private final TreeMap<Long, CompletableFuture<TableHash>> reached = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<TableHash>> awaited = new TreeMap<>();
-    private Optional<TableHash> last = Optional.empty();
 
     /**
      * Returns the hash at an index, which may not have been applied yet. The future fails with a
@@ -42,11 +38,6 @@ final class VerificationHashes {
         return awaited.computeIfAbsent(index, i -> new CompletableFuture<>()).copy();
     }
 
-    /** Returns the last hash that was computed. */
-    synchronized Optional<TableHash> last() {
-        return last;
-    }
-
     /**
      * Registers a verification entry that is about to be applied. The caller must complete the returned future with the
      * hash, or with the reason why there is none.
@@ -58,14 +49,7 @@ final class VerificationHashes {
         if (reached.size() > KEPT_MAX) {
             reached.pollFirstEntry();
         }
-        BackgroundTasks.whenDone(hash, (known, failure) -> computed(known));
         return hash;
-    }
-
-    private synchronized void computed(@Nullable TableHash hash) {
-        if (hash != null) {
-            last = Optional.of(hash);
-        }
     }
 
     /** Fails all pending requests, because no more entries will be applied. */

@@ -17,14 +17,12 @@ final class VerificationHashesTest {
         var computing = verifications.reached(7);
         var during = verifications.at(7, 7);
         assertThat(before).isNotDone();
-        assertThat(verifications.last()).isEmpty();
 
         computing.complete(hash(7));
 
         assertThat(before).isCompletedWithValue(hash(7));
         assertThat(during).isCompletedWithValue(hash(7));
         assertThat(verifications.at(7, 9)).isCompletedWithValue(hash(7));
-        assertThat(verifications.last()).contains(hash(7));
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.storage;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.journal.IOCompletion;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
@@ -34,17 +33,8 @@ public final class StorageOperation implements AutoCloseable {
 
     /** Calls exactly one of the two callbacks, once, when the outcome of all writes so far is known. */
     public void whenDurable(Runnable done, Consumer<Throwable> failed) {
-        storage.afterCompleteOperations(new IOCallback() {
-            @Override
-            public void done() {
-                done.run();
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                failed.accept(new StorageFailureException(code, message));
-            }
-        });
+        storage.afterCompleteOperations(new StorageCallback(
+                done, (code, message) -> failed.accept(new StorageFailureException(code, message))));
     }
 
     /**

@@ -2,12 +2,11 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.tenant.TenantResolver;
+import io.quorummq.core.memory.BoundedMap;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,15 +34,7 @@ final class QueueLocator {
     private final RemoteClient client;
 
     /** The address of each queue of another shard that the client has recently created or found. */
-    private final Map<SimpleString, SimpleString> addresses =
-            Collections.synchronizedMap(new LinkedHashMap<>(4, 0.75f, true) {
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<SimpleString, SimpleString> eldest) {
-                    return size() > REMEMBERED_MAX;
-                }
-            });
+    private final Map<SimpleString, SimpleString> addresses = BoundedMap.lru(REMEMBERED_MAX);
 
     /** The queue that Artemis would have created last, had it been on this shard. */
     private volatile @Nullable QueueConfiguration expected;

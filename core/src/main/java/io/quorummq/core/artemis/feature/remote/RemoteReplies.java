@@ -5,13 +5,12 @@ import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.memory.BoundedMap;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,18 +38,7 @@ final class RemoteReplies {
     private final RemoteContext context;
     private final ReplyWindow memory;
     private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
-    private final Map<String, Location> locations = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Location> eldest) {
-            var isSurplus = size() > REMEMBERED_MAX;
-            if (isSurplus) {
-                context.owners().forgetRemoteTemporary(eldest.getKey());
-            }
-            return isSurplus;
-        }
-    });
+    private final Map<String, Location> locations = BoundedMap.lru(REMEMBERED_MAX, this::forgetOwner);
 
     private record Location(int shard, long foundNanos) {}
 
@@ -75,6 +63,10 @@ final class RemoteReplies {
 
     boolean wasFound(SimpleString address) {
         return locations.containsKey(address.toString());
+    }
+
+    private void forgetOwner(String address) {
+        context.owners().forgetRemoteTemporary(address);
     }
 
     /** Asks the other shards for a temporary address. One that is unavailable has lost its temporary addresses. */

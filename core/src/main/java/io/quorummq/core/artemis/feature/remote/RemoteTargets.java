@@ -7,11 +7,10 @@ import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.memory.BoundedMap;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,14 +42,7 @@ final class RemoteTargets {
     private final ProxyLinks links;
     private final Optional<Boolean> setting;
 
-    private final Map<SendTarget.Key, Copy> copies = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<SendTarget.Key, Copy> eldest) {
-            return size() > REMEMBERED_MAX;
-        }
-    });
+    private final Map<SendTarget.Key, Copy> copies = BoundedMap.lru(REMEMBERED_MAX);
 
     /**
      * The owner's answer.

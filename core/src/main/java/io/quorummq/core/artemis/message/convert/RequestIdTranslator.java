@@ -4,9 +4,8 @@ package io.quorummq.core.artemis.message.convert;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.memory.BoundedMap;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
@@ -36,14 +35,7 @@ public final class RequestIdTranslator implements SendStep {
     /** The separator between the node id and the message number in the id that an ActiveMQ Classic client sees. */
     private static final String NUMBERED = ":-1:-1:";
 
-    private final Map<String, String> senders = Collections.synchronizedMap(new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
-            return size() > REMEMBERED_MAX;
-        }
-    });
+    private final Map<String, String> senders = BoundedMap.fifo(REMEMBERED_MAX);
 
     /** Returns the id that the Artemis client sees for an AMQP id. It is the same for every delivery. */
     public static UUID substituteFor(Object sent) {

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.artemis.storage.StorageCallback;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
 import org.jspecify.annotations.Nullable;
@@ -104,17 +104,7 @@ final class MqttClientSession {
 
     /** Runs an action when the session's earlier writes have succeeded or failed. */
     void afterWrites(Runnable action) {
-        context.executeOnCompletion(new IOCallback() {
-            @Override
-            public void done() {
-                action.run();
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                action.run();
-            }
-        });
+        context.executeOnCompletion(new StorageCallback(action, (code, message) -> action.run()));
     }
 
     /** Runs a step while holding the lock, in the operation context of this session. */

@@ -16,9 +16,9 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.util.ReferenceCountUtil;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
+import io.quorummq.core.artemis.storage.StorageCallback;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
@@ -58,19 +58,15 @@ final class PacketWriter {
 
     /** Sends the packet once earlier writes are durable. If a write has failed, closes the connection instead. */
     void send(MqttMessage packet, Runnable afterward) {
-        writes.executeOnCompletion(new IOCallback() {
-            @Override
-            public void done() {
-                sendNow(packet);
-                afterward.run();
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                ReferenceCountUtil.release(packet);
-                close();
-            }
-        });
+        writes.executeOnCompletion(new StorageCallback(
+                () -> {
+                    sendNow(packet);
+                    afterward.run();
+                },
+                (code, message) -> {
+                    ReferenceCountUtil.release(packet);
+                    close();
+                }));
     }
 
     /** Sends PUBACK, PUBREC, PUBREL or PUBCOMP. */
@@ -142,17 +138,7 @@ final class PacketWriter {
 
     /** Runs the step once earlier writes are durable. If a write has failed, closes the connection instead. */
     void afterWrites(Runnable step) {
-        writes.executeOnCompletion(new IOCallback() {
-            @Override
-            public void done() {
-                step.run();
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                close();
-            }
-        });
+        writes.executeOnCompletion(new StorageCallback(step, (code, message) -> close()));
     }
 
     void disconnectNow(byte reasonCode) {

@@ -4,10 +4,10 @@ package io.quorummq.core.artemis.protocol.stomp;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.storage.StorageCallback;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.protocol.stomp.ActiveMQStompException;
 import org.apache.activemq.artemis.core.protocol.stomp.Stomp;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
@@ -80,17 +80,7 @@ final class StompClientState {
 
     /** Runs the action when all frames so far are durable; closes the connection if storing fails. */
     void whenDurable(Runnable action) {
-        session.getContext().executeOnCompletion(new IOCallback() {
-            @Override
-            public void done() {
-                action.run();
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                connection.destroy();
-            }
-        });
+        session.getContext().executeOnCompletion(new StorageCallback(action, (code, message) -> connection.destroy()));
     }
 
     @Nullable

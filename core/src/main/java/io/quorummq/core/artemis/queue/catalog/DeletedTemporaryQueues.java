@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.catalog;
 
+import io.quorummq.core.memory.BoundedMap;
 import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -24,15 +23,7 @@ public final class DeletedTemporaryQueues implements ActiveMQServerQueuePlugin, 
     /** The maximum number of names to remember, about 10 MB. The oldest are evicted first. */
     private static final int NAMES_MAX = 50_000;
 
-    private final Set<SimpleString> names =
-            Collections.synchronizedSet(Collections.newSetFromMap(new LinkedHashMap<>() {
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<SimpleString, Boolean> eldest) {
-                    return size() > NAMES_MAX;
-                }
-            }));
+    private final Set<SimpleString> names = Collections.newSetFromMap(BoundedMap.fifo(NAMES_MAX));
 
     @Override
     public void afterDestroyQueue(

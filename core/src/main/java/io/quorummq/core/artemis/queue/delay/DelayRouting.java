@@ -4,11 +4,11 @@ package io.quorummq.core.artemis.queue.delay;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.storage.StorageCallback;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -192,17 +192,9 @@ final class DelayRouting implements SendStep {
             });
             return;
         }
-        server.getStorageManager().afterCompleteOperations(new IOCallback() {
-            @Override
-            public void done() {
-                stored.run();
-            }
-
-            @Override
-            public void onError(int code, String text) {
-                LOG.debug("A delayed message was not stored: {}", text);
-            }
-        });
+        server.getStorageManager()
+                .afterCompleteOperations(new StorageCallback(
+                        stored, (code, text) -> LOG.debug("A delayed message was not stored: {}", text)));
     }
 
     private void arrived(BucketQueue bucket, DelayTicket ticket, Message message) {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
+import io.quorummq.core.artemis.storage.StorageCallback;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
-import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.jspecify.annotations.Nullable;
@@ -22,17 +22,10 @@ final class DurableCommit implements AutoCloseable {
 
     @Override
     public void close() {
-        server.getStorageManager().afterCompleteOperations(new IOCallback() {
-            @Override
-            public void done() {
-                durable.complete(true);
-            }
-
-            @Override
-            public void onError(int code, String message) {
-                durable.completeExceptionally(new ActiveMQIOErrorException(message));
-            }
-        });
+        server.getStorageManager()
+                .afterCompleteOperations(new StorageCallback(
+                        () -> durable.complete(true),
+                        (code, message) -> durable.completeExceptionally(new ActiveMQIOErrorException(message))));
         server.getStorageManager().clearContext();
     }
 

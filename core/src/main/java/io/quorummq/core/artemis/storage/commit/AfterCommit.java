@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.commit;
 
-import org.apache.activemq.artemis.core.io.IOCallback;
+import io.quorummq.core.artemis.storage.StorageCallback;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
@@ -30,16 +30,6 @@ public final class AfterCommit {
             });
             return;
         }
-        storage.afterCompleteOperations(new IOCallback() {
-            @Override
-            public void done() {
-                done.run();
-            }
-
-            @Override
-            public void onError(int code, String text) {
-                undone.run();
-            }
-        });
+        storage.afterCompleteOperations(new StorageCallback(done, (code, text) -> undone.run()));
     }
 }

@@ -20,7 +20,7 @@ javaOptions: ""
 rollout:
   # Pods with a lower number are not replaced, so that an upgrade can still be rolled back.
   partition: 0
-  # These apply to the pod of the Job that replaces the nodes' pods.
+  # These apply to the pod of the controller that replaces the nodes' pods.
   resources: {}    # By default, it requests 0.1 CPU and has 384 MiB.
   podAnnotations: {}
 

@@ -11,7 +11,7 @@
 {{ include "quorummq.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
-{{/* The name of the rollout Job. It changes with every upgrade, and with the values if there are no revisions, as with helm template. */}}
+{{/* Identifies a rollout. It changes with every upgrade, and with the values if there are no revisions, as with helm template. */}}
 {{- define "quorummq.rollout" -}}
 {{ include "quorummq.name" . }}-rollout-{{ list .Values .Chart.Version .Release.Revision | toJson | sha256sum | trunc 8 }}
 {{- end -}}
@@ -58,7 +58,7 @@ console: 9443
 {{- end }}
 {{- end -}}
 
-{{/* The remaining templates are the parts that the pods of the nodes and of the rollout Job share. */}}
+{{/* The remaining templates are the parts that the pods of the nodes and of the rollout controller share. */}}
 {{- define "quorummq.pod" -}}
 # Service links would define QUORUMMQ_* environment variables, which a node would interpret as settings.
 enableServiceLinks: false

@@ -5,14 +5,14 @@ kind: StatefulSet
 metadata:
   {{- include "quorummq.metadata" (list . "") | nindent 2 }}
   annotations:
-    # Only this Job acts on the StatefulSet.
+    # A controller acts only if it has the same value, because Helm may have updated only one of the two.
     quorummq.io/rollout: {{ include "quorummq.rollout" . }}
 spec:
   serviceName: {{ $name }}-nodes
-  # There is no replicas field. The rollout Job sets it, because a node must leave the cluster before its pod is stopped.
+  # There is no replicas field. The rollout controller sets it, because a node must leave the cluster before its pod is stopped.
   # Start all pods together, because one pod alone never becomes ready.
   podManagementPolicy: Parallel
-  # A rolling update by Kubernetes may stop a pod while another is down. The rollout Job replaces the pods instead.
+  # A rolling update by Kubernetes may stop a pod while another is down. The rollout controller replaces the pods instead.
   updateStrategy: {type: OnDelete}
   selector:
     matchLabels:

@@ -16,9 +16,9 @@ final class StatefulSetWorkload implements Workload {
     private final String statefulSet;
 
     /**
-     * The names that the chart gives to the Job.
+     * The names that the chart gives to the controller.
      *
-     * @param rollout the name of the Job, which the StatefulSet has as an annotation until a newer Job replaces it
+     * @param rollout identifies the revision of the release, and is also an annotation of that revision's StatefulSet
      * @param zoneLabel the label of a machine that has its zone, or empty if zones are disabled
      */
     record Names(String release, String statefulSet, String rollout, String clusterId, String zoneLabel) {}
@@ -32,12 +32,7 @@ final class StatefulSetWorkload implements Workload {
 
     @Override
     public State read() throws IOException, InterruptedException {
-        var set = api.get(statefulSet);
-        var rollout = set.at("/metadata/annotations/quorummq.io~1rollout").asText();
-        if (!rollout.equals(names.rollout())) {
-            throw new SupersededException("the StatefulSet " + names.statefulSet() + " belongs to the rollout '"
-                    + rollout + "', not to " + names.rollout());
-        }
+        var set = ownStatefulSet();
         if (set.at("/status/observedGeneration").asLong()
                 < set.at("/metadata/generation").asLong()) {
             throw new IOException("the StatefulSet controller has not seen the last change yet");
@@ -50,6 +45,21 @@ final class StatefulSetWorkload implements Workload {
                     set.at("/status/updateRevision").asText()));
         }
         return new State(pods, set.at("/status/replicas").asInt() > replicas);
+    }
+
+    @Override
+    public long generation() throws IOException, InterruptedException {
+        return ownStatefulSet().at("/metadata/generation").asLong();
+    }
+
+    private JsonNode ownStatefulSet() throws IOException, InterruptedException {
+        var set = api.get(statefulSet);
+        var rollout = set.at("/metadata/annotations/quorummq.io~1rollout").asText();
+        if (!rollout.equals(names.rollout())) {
+            throw new SupersededException("the StatefulSet " + names.statefulSet() + " belongs to the rollout '"
+                    + rollout + "', not to " + names.rollout());
+        }
+        return set;
     }
 
     private Pod pod(String name, String revision) throws IOException, InterruptedException {

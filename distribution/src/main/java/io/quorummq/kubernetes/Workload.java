@@ -10,6 +10,9 @@ interface Workload {
     /** Reads the StatefulSet and its pods. Throws while the StatefulSet is not that of this rollout. */
     State read() throws IOException, InterruptedException;
 
+    /** Returns a number that rises with every change of the StatefulSet's specification. Throws while the StatefulSet is not that of this rollout. */
+    long generation() throws IOException, InterruptedException;
+
     void scale(int replicas) throws IOException, InterruptedException;
 
     /** Deletes a pod regardless of the disruption budget, unless it has changed since it was read. */

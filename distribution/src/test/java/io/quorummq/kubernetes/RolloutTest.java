@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which step a rollout takes in each state. */
 final class RolloutTest {
+    private static final long UNREACHABLE = -2;
+    private static final long SUPERSEDED = -3;
+
     /** A pod is ready (R), unready (U), down (D) or leaving (L), in lowercase if it is outdated. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -68,12 +74,51 @@ final class RolloutTest {
         assertThat(cluster.actions()).containsExactly("formed", "evict " + next);
     }
 
-    private record FakeCluster(String pods, int size, String refused, List<String> leaders, List<String> actions)
+    @Test
+    void controllerRollsOutAgainOnlyAfterTheStatefulSetHasChanged() throws Exception {
+        var generations =
+                List.of(2L, 2L, UNREACHABLE, 2L, 3L, 3L, SUPERSEDED, 3L).iterator();
+        var cluster = new FakeCluster("RRR", 3, "", List.of("mq-0"), new ArrayList<>(), generations);
+        var log = new ArrayList<String>();
+        var rollout = new Rollout(new Rollout.Target("mq", 3, 0), cluster, cluster, line -> log.add("step"));
+        var controller = new RolloutController(rollout, cluster, line -> log.add("retry"));
+
+        while (generations.hasNext()) {
+            log.add(controller.reconcile() ? "ready;" : "unready;");
+        }
+
+        assertThat(String.join(" ", log))
+                .isEqualTo("step ready; ready; retry ready; ready; step ready; ready; retry unready; step ready;");
+    }
+
+    private record FakeCluster(
+            String pods,
+            int size,
+            String refused,
+            List<String> leaders,
+            List<String> actions,
+            Iterator<Long> generations)
             implements Workload, Membership {
+        FakeCluster(String pods, int size, String refused, List<String> leaders, List<String> actions) {
+            this(pods, size, refused, leaders, actions, Collections.emptyIterator());
+        }
+
         @Override
         public State read() {
             return new State(
                     IntStream.range(0, pods.length()).mapToObj(this::pod).toList(), false);
+        }
+
+        @Override
+        public long generation() throws IOException {
+            long generation = generations.next();
+            if (generation == UNREACHABLE) {
+                throw new IOException("the API server is unreachable");
+            }
+            if (generation == SUPERSEDED) {
+                throw new SupersededException("the StatefulSet belongs to another rollout");
+            }
+            return generation;
         }
 
         private Pod pod(int ordinal) {

@@ -48,6 +48,24 @@ final class HelmChartIT {
         }
     }
 
+    @Test
+    @LongGroup.Helm
+    @Timeout(value = 40, unit = TimeUnit.MINUTES)
+    void rollbackRestoresThePodsAfterAPartlyAppliedUpgrade() throws Exception {
+        try (var machine = Sandbox.boot(scratch)) {
+            new HelmScenario(machine).runWithRejectedObjects();
+        }
+    }
+
+    @Test
+    @LongGroup.Helm
+    @Timeout(value = 40, unit = TimeUnit.MINUTES)
+    void releaseWithARolloutJobCanBeUpgradedAndRolledBack() throws Exception {
+        try (var machine = Sandbox.boot(scratch)) {
+            new HelmScenario(machine).runFromChartWithJob();
+        }
+    }
+
     /** A chart cannot read files outside its directory. */
     @ParameterizedTest
     @CsvSource({
@@ -144,15 +162,15 @@ final class HelmChartIT {
     }
 
     @Test
-    void rolloutJobCanMeetAQuota() throws Exception {
-        var job = render("rollout.resources.limits.cpu=500m,rollout.podAnnotations.mesh=off").stream()
-                .filter(object -> object.text("kind").equals("Job"))
+    void rolloutControllerCanMeetAQuota() throws Exception {
+        var controller = render("rollout.resources.limits.cpu=500m,rollout.podAnnotations.mesh=off").stream()
+                .filter(object -> object.text("kind").equals("Deployment"))
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(job.list("spec.template.spec.containers").get(0).text("resources.limits.cpu"))
+        assertThat(controller.list("spec.template.spec.containers").get(0).text("resources.limits.cpu"))
                 .isEqualTo("500m");
-        assertThat(job.text("spec.template.metadata.annotations.mesh")).isEqualTo("off");
+        assertThat(controller.text("spec.template.metadata.annotations.mesh")).isEqualTo("off");
     }
 
     @Test

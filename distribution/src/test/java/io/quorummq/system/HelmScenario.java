@@ -19,7 +19,9 @@ final class HelmScenario {
     private static final Logger LOG = LoggerFactory.getLogger(HelmScenario.class);
     private static final Duration STEP_MAX = Duration.ofMinutes(10);
     private static final String UPGRADE = "upgrade quorummq helm/quorummq --reuse-values --set ";
-    private static final String JOB_LOGS = "/run/pods/*-rollout-*/log";
+    private static final String SMALL_NODES = " --set heap=256m,javaOptions=-XX:TieredStopAtLevel=1"
+            + ",settings.ReplicationPlugin.rehearsals=0,settings.ReplicationPlugin.election-timeout-millis=1500";
+    private static final String ROLLOUT_LOGS = "/run/pods/*-rollout-*/log";
 
     private final Sandbox machine;
     private final LocalKubernetes kubernetes;
@@ -59,8 +61,7 @@ final class HelmScenario {
 
     /** Uses the default values, which have one shard, and installs a fourth node along with the first three. */
     void runWithDefaults() throws Exception {
-        var install = "install quorummq helm/quorummq --set heap=256m,javaOptions=-XX:TieredStopAtLevel=1"
-                + ",settings.ReplicationPlugin.rehearsals=0,settings.ReplicationPlugin.election-timeout-millis=1500";
+        var install = "install quorummq helm/quorummq" + SMALL_NODES;
         helm(install + ",replicas=4");
         machine.run(exec("quorummq-3", "quorummq queue create orders"));
         machine.run(exec("quorummq-3", "quorummq send orders kept"));
@@ -73,6 +74,61 @@ final class HelmScenario {
 
         assertThat(machine.run(exec("quorummq-1", "quorummq receive orders"))).contains("kept");
         machine.run("bash -c ': </dev/tcp/quorummq.shop/8080 </dev/tcp/quorummq.shop/5672'");
+    }
+
+    /** Helm applies the other objects if the API server rejects one. The partition saves the time for two pods. */
+    void runWithRejectedObjects() throws Exception {
+        helm("install quorummq helm/quorummq" + SMALL_NODES + ",backup.enabled=true,rollout.partition=2");
+
+        upgradeIsRejected("backup.size=1Gi", "PersistentVolumeClaim");
+        awaitUpgradedPod();
+        rollsBackTo(1);
+
+        // Only the StatefulSet changes, so the rollback does not restart the controller.
+        upgradeIsRejected("rollout.resources.limits.cpu=-1", "Deployment");
+        kubernetes.run("kubectl delete --wait=false pod/quorummq-2");
+        awaitUpgradedPod();
+        rollsBackTo(1);
+
+        upgradeIsRejected("storage.size=60Gi", "StatefulSet");
+        until("grep 'belongs to the rollout' " + ROLLOUT_LOGS);
+        rollsBackTo(1);
+    }
+
+    /** Upgrades from a chart that has a rollout Job instead of the controller, and rolls back to it. */
+    void runFromChartWithJob() throws Exception {
+        machine.run("cp -r helm/quorummq earlier; rm earlier/templates/rollout-controller.yaml");
+        machine.copyResource("rollout-job.yaml", "earlier/templates");
+        helm("install quorummq ./earlier" + SMALL_NODES + ",backup.enabled=true,rollout.partition=2");
+
+        upgradeIsRejected("backup.size=1Gi", "PersistentVolumeClaim");
+        awaitUpgradedPod();
+        kubernetes.run("kubectl delete jobs -l app.kubernetes.io/instance=quorummq");
+        rollsBackTo(1);
+
+        helm(UPGRADE + "image.tag=next");
+        assertThat(images()).isEqualTo("quorummq:local quorummq:local quorummq:next");
+        rollsBackTo(1);
+    }
+
+    private void upgradeIsRejected(String value, String kind) throws Exception {
+        var upgrade = machine.attempt(LocalKubernetes.asAdministrator("helm " + UPGRADE + "image.tag=next," + value));
+
+        assertThat(upgrade.exitCode()).isOne();
+        assertThat(upgrade.err()).contains(kind);
+    }
+
+    private void awaitUpgradedPod() throws Exception {
+        until(
+                "kubectl get pod quorummq-2 -o 'jsonpath={.spec.containers[0].image} {.status.containerStatuses[0].ready}'"
+                        + " | grep 'next true'");
+    }
+
+    private void rollsBackTo(int revision) throws Exception {
+        helm("rollback quorummq " + revision);
+
+        assertThat(images()).isEqualTo("quorummq:local quorummq:local quorummq:local");
+        assertThat(kubelet.takeStops()).allMatch(stop -> stop.unavailable().isEmpty(), "all other nodes were ready");
     }
 
     private void installs() throws Exception {
@@ -145,16 +201,15 @@ final class HelmScenario {
 
         startHelm(UPGRADE
                 + "image.tag=next,tls.clients.existingSecret=own,settings.CmqBridge.default-message-bytes=2048");
-        until("grep -A1 'Replacing quorummq-0, which is not ready' " + JOB_LOGS + " | grep 'Waiting for quorummq-0'");
+        until("grep -A1 'Replacing quorummq-0, which is not ready' " + ROLLOUT_LOGS
+                + " | grep 'Waiting for quorummq-0'");
         awaitConfirmations();
         assertThat(kubelet.takeStops()).containsOnly(new Stop("quorummq-0", List.of()));
         machine.run(exec("quorummq-1", "quorummq cluster replace quorummq-0") + " >replace.log 2>&1 &");
         awaitHelm();
 
         assertStoppedOneAtATime("quorummq-3", "quorummq-2", "quorummq-1");
-        assertThat(kubernetes.run("kubectl get pods -l app.kubernetes.io/component=node"
-                        + " -o 'jsonpath={.items[*].spec.containers[0].image}'"))
-                .isEqualTo("quorummq:next quorummq:next quorummq:next quorummq:next");
+        assertThat(images()).isEqualTo("quorummq:next quorummq:next quorummq:next quorummq:next");
         awaitConfirmations();
         until(rest("/queues/small -X PUT"));
         assertThat(machine.run(rest("/queues/small"))).contains("2048");
@@ -219,6 +274,11 @@ final class HelmScenario {
         assertThat(stops).allMatch(stop -> stop.unavailable().isEmpty(), "all other nodes were ready");
     }
 
+    private String images() throws Exception {
+        return kubernetes.run("kubectl get pods -l app.kubernetes.io/component=node"
+                + " -o 'jsonpath={.items[*].spec.containers[0].image}'");
+    }
+
     private List<String> nodes() throws Exception {
         var status = LocalKubernetes.parse(machine.run(exec("quorummq-0", "quorummq cluster status --json")));
         return status.list("shards").get(0).list("replicas").stream()
@@ -269,7 +329,8 @@ final class HelmScenario {
     private void awaitHelm() throws Exception {
         until("test -s helm.exit");
         assertThat(machine.run("cat helm.exit")).as(machine.run("cat helm.log")).isEqualTo("0");
-        assertThat(kubernetes.run("kubectl get jobs -o 'jsonpath={.items[*].status.succeeded}'"))
+        assertThat(kubernetes.run(
+                        "kubectl get deployments,jobs -o 'jsonpath={..status.readyReplicas}{..status.succeeded}'"))
                 .as("the rollout that Helm has waited for")
                 .isEqualTo("1");
     }

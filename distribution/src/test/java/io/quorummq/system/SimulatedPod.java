@@ -3,6 +3,7 @@ package io.quorummq.system;
 
 import static io.quorummq.system.LocalKubernetes.NAMESPACE;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -154,6 +155,13 @@ final class SimulatedPod {
     }
 
     boolean passes(String probe) throws Exception {
+        var words = container.list(probe + ".exec.command").stream()
+                .map(word -> " '" + word.value() + "'")
+                .collect(joining());
+        if (!words.isEmpty()) {
+            return machine.attempt(ContainerImage.exec(name(), words))
+                    .isSuccess();
+        }
         var request = container.at(probe + ".httpGet");
         var port = container.named("ports", request.text("port"));
         return port.isEmpty()

@@ -55,7 +55,7 @@ final class LibraryLayoutIT {
             try (var zip = new ZipFile(jar.toFile())) {
                 for (var entry : Collections.list(zip.entries())) {
                     var name = entry.getName();
-                    // The rollout Job is a process without plugins.
+                    // The rollout controller is a process without plugins.
                     if (name.endsWith(".class") && !name.startsWith("io/quorummq/kubernetes/")) {
                         assertThat(name).matches("(io/quorummq|quorummq/shaded|org/apache/(ratis|activemq|qpid))/.*");
                         var code = new String(zip.getInputStream(entry).readAllBytes(), ISO_8859_1);

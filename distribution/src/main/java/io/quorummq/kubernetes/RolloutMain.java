@@ -6,25 +6,49 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.core.thread.Poller;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Objects;
 
-/** The program of the rollout Job. It repeats the steps of a {@link Rollout} until it is complete, however long that takes. */
-public final class RolloutJob {
+/** The program of the chart's rollout pod, which runs a {@link RolloutController}. */
+public final class RolloutMain {
     private static final Duration PAUSE = Duration.ofSeconds(2);
-
-    /** Helm does not delete the Job of a failed upgrade. A new Job waits as long for its StatefulSet to be updated. */
-    private static final int SUPERSEDED_STEPS_MAX = 60;
 
     private final PrintWriter out = new PrintWriter(System.out, true, UTF_8);
     private String lastLine = "";
-    private int supersededSteps;
 
-    private RolloutJob() {}
+    private RolloutMain() {}
 
     /** Takes the path of the launcher, and the environment variables that the chart sets. */
     public static void main(String[] arguments) throws IOException, GeneralSecurityException, InterruptedException {
+        var controller = new RolloutMain().controller(arguments[0]);
+        var readyFile = System.getenv("READY_FILE");
+        if (readyFile == null) {
+            // The chart of 0.4.0 runs this program as a Job.
+            while (!controller.reconcile()) {
+                Poller.SYSTEM.sleep(PAUSE);
+            }
+        } else {
+            runForever(controller, Path.of(readyFile));
+        }
+    }
+
+    /** The file exists while the rollout is complete. The pod's readiness probe tests for it, so Helm waits for that. */
+    private static void runForever(RolloutController controller, Path readyFile)
+            throws IOException, InterruptedException {
+        while (true) {
+            if (controller.reconcile()) {
+                Files.write(readyFile, new byte[0]);
+            } else {
+                Files.deleteIfExists(readyFile);
+            }
+            Poller.SYSTEM.sleep(PAUSE);
+        }
+    }
+
+    private RolloutController controller(String launcher) throws IOException, GeneralSecurityException {
         var name = variable("STATEFUL_SET");
         var target = new Rollout.Target(
                 name, Integer.parseInt(variable("REPLICAS")), Integer.parseInt(variable("PARTITION")));
@@ -35,31 +59,13 @@ public final class RolloutJob {
                 variable("ROLLOUT"),
                 variable("CLUSTER_ID"),
                 System.getenv().getOrDefault("ZONE_LABEL", ""));
-        var job = new RolloutJob();
-        var rollout = new Rollout(
-                target, new StatefulSetWorkload(api, names), new CommandLineMembership(arguments[0]), job::log);
-        while (!job.step(rollout)) {
-            Poller.SYSTEM.sleep(PAUSE);
-        }
+        var workload = new StatefulSetWorkload(api, names);
+        var rollout = new Rollout(target, workload, new CommandLineMembership(launcher), this::log);
+        return new RolloutController(rollout, workload, this::log);
     }
 
     private static String variable(String name) {
         return Objects.requireNonNull(System.getenv(name), "the environment variable " + name + " is not set");
-    }
-
-    private boolean step(Rollout rollout) throws InterruptedException {
-        try {
-            var isComplete = rollout.step();
-            supersededSteps = 0;
-            return isComplete;
-        } catch (Workload.SupersededException e) {
-            var isOver = ++supersededSteps >= SUPERSEDED_STEPS_MAX;
-            log((isOver ? "Ending, because " : "Will retry: ") + e.getMessage());
-            return isOver;
-        } catch (IOException e) {
-            log("Will retry: " + Objects.toString(e.getMessage(), e.toString()));
-            return false;
-        }
     }
 
     private void log(String line) {

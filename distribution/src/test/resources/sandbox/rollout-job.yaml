@@ -14,9 +14,6 @@ spec:
       labels:
         {{- include "quorummq.labels" . | nindent 8 }}
         app.kubernetes.io/component: rollout
-      {{- with .Values.rollout.podAnnotations }}
-      annotations: {{ toJson . }}
-      {{- end }}
     spec:
       {{- include "quorummq.pod" . | nindent 6 }}
       serviceAccountName: {{ include "quorummq.name" . }}-rollout
@@ -34,7 +31,9 @@ spec:
             {{- if .Values.zones.enabled }}
             - {name: ZONE_LABEL, value: {{ quote .Values.zones.topologyKey }}}
             {{- end }}
-          resources: {{ .Values.rollout.resources | default (dict "requests" (dict "cpu" "100m" "memory" "384Mi") "limits" (dict "memory" "384Mi")) | toJson }}
+          resources:
+            requests: {cpu: 100m, memory: 384Mi}
+            limits: {memory: 384Mi}
           volumeMounts:
             {{- include "quorummq.volumeMounts" . | nindent 12 }}
       volumes:

@@ -34,7 +34,7 @@ function scaled(value, units, smallest) {
 }
 
 export function bytes(value) {
-  return scaled(value, SIZES, "B");
+  return value === undefined ? NONE : scaled(value, SIZES, "B");
 }
 
 export function duration(seconds) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { age, backlog, number } from "../format.js";
+import { age, backlog, bytes, number } from "../format.js";
 import { html, useRef } from "../lib/preact.js";
 import { useQuery } from "../query.js";
 import { APART_MILLIS_MIN, perSecond, useHistory } from "../rates.js";
@@ -36,6 +36,7 @@ export function Activity({ counts, charts = true }) {
   const history = useLastHour(counts);
   const tiles = {
     Messages: backlog(counts),
+    ...("storedBytes" in counts && { Size: bytes(counts.storedBytes) }),
     Leased: number(counts.leased),
     Delayed: number(counts.delayed),
     Oldest: age(counts.oldestMillis, counts.timeMillis),

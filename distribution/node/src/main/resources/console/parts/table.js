@@ -22,7 +22,7 @@ function header({ title, head = title, look, sort }) {
 
 function cellOf({ title, cell, look = "" }, row) {
   const value = cell(row) || (title ? NONE : "");
-  const isNothing = value === "0" || value === NONE;
+  const isNothing = ["0", "0 B", NONE].includes(value);
   return html`<td class="${look} ${isNothing ? "muted" : ""}" data-title=${title}>${value}</td>`;
 }
 

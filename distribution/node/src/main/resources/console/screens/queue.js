@@ -46,7 +46,7 @@ function Found({ queue, timeMillis, parameters }) {
 }
 
 export function Queue({ parameters }) {
-  const query = useQuery("DescribeQueues", { queueName: parameters.name, withBalance: 1 });
+  const query = useQuery("DescribeQueues", { queueName: parameters.name, withBalance: 1, withSize: 1 });
   const shown = ({ queueList: [queue], timeMillis }) =>
     queue
       ? html`<${Found} queue=${queue} timeMillis=${timeMillis} parameters=${parameters} />`

@@ -125,6 +125,26 @@ final class QueueManagementTest {
     }
 
     @Test
+    void sizeOfQueueIncludesLeasedAndDelayedMessages() {
+        var body = "x".repeat(10_000);
+        call("CreateQueue queueName=sized");
+        call("SendMessage queueName=sized msgBody=" + body);
+        call("ReceiveMessage queueName=sized pollingWaitSeconds=30");
+        call("SendMessage queueName=sized msgBody=" + body);
+        call("SendMessage queueName=sized delaySeconds=3600 msgBody=" + body);
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(storedBytes("sized")).isBetween(30_000, 33_000));
+        assertThat(list("DescribeQueues queueName=sized", "queueList").get(0)).doesNotContainKey("storedBytes");
+        assertThat(storedBytes("com.seen")).isZero();
+    }
+
+    private int storedBytes(String queue) {
+        var found = list("DescribeQueues withSize=1 queueName=" + queue, "queueList");
+        return ((Number) found.get(0).getOrDefault("storedBytes", -1)).intValue();
+    }
+
+    @Test
     void repeatedListShowsPresentCountsAndQueues() {
         var line = "DescribeQueues searchWord=relisted";
         call("DeclareQueue queueName=relisted-b");

@@ -110,7 +110,8 @@ final class ConsoleIT {
                 .awaitCondition("/Version\\s+\\d/.test(document.body.innerText)");
         watchCharts().screenshot("overview");
         browser.click("Queues")
-                .awaitText("com.acme.shipping", "reminders 12 0 12")
+                .awaitText("com.acme.shipping", "Messages Size Leased")
+                .awaitCondition("/reminders\\s+12\\s+[\\d.]+ KiB\\s+0\\s+12/.test(document.body.innerText)")
                 .awaitNoText("– – –")
                 .screenshot("queues");
         browser.click("orders").awaitText("CORE", "warehouse").click("Toggle theme");
@@ -121,7 +122,7 @@ final class ConsoleIT {
         browser.click("Connections").awaitText("Sessions", "warehouse").screenshot("connections");
         browser.resize(390, 800).click("Queues").awaitText("reminders").screenshot("phone");
         browser.click("reminders")
-                .awaitText("Depth")
+                .awaitText("Depth", "Messages 12 Size", "KiB Leased 0")
                 .click("Messages")
                 .choose("delayed")
                 .click("Browse")

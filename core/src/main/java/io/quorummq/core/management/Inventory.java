@@ -28,6 +28,14 @@ public interface Inventory {
         return Optional.empty();
     }
 
+    /**
+     * Returns the approximate stored size of the messages in one of the {@link #queues}. It is not among the counts,
+     * because it takes time proportional to the queue's leased and delayed messages in memory.
+     */
+    default Optional<Long> storedBytes(String queue) {
+        return Optional.empty();
+    }
+
     /** Returns the topics ordered by name. */
     List<TopicSummary> topics();
 

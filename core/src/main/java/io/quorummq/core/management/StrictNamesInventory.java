@@ -47,6 +47,11 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
     }
 
     @Override
+    public Optional<Long> storedBytes(String queue) {
+        return all.storedBytes(queue);
+    }
+
+    @Override
     public List<TopicSummary> topics() {
         return all.topics().stream()
                 .map(topic -> NameRules.isCmqName(topic.name())

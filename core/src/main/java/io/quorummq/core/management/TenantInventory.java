@@ -52,6 +52,11 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
     }
 
     @Override
+    public Optional<Long> storedBytes(String queue) {
+        return byAddress.storedBytes(tenant.addressOf(queue)).or(() -> byAddress.storedBytes(queue));
+    }
+
+    @Override
     public List<TopicSummary> topics() {
         return byAddress.topics().stream()
                 .map(topic -> new TopicSummary(

@@ -54,10 +54,14 @@ public final class DescribeQueues implements Action {
         var shard = queues.visibleShard();
         var configured = ListRequest.configuredNames(params, inventory);
         var withBalance = params.flag("withBalance").orElse(0) == 1;
+        var withSize = params.flag("withSize").orElse(0) == 1;
         return listing.response("queueList", page, queue -> {
                     var members = members(queue);
                     if (withBalance) {
                         inventory.balance(queue.name()).ifPresent(balance -> members.put("balance", members(balance)));
+                    }
+                    if (withSize) {
+                        inventory.storedBytes(queue.name()).ifPresent(bytes -> members.put("storedBytes", bytes));
                     }
                     configured.ifPresent(names -> members.flag("configured", isAmong(names, queue.definition())));
                     return shard.isPresent() ? members.put("shard", shard.get()) : members;

@@ -112,6 +112,11 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     @Override
+    public Optional<Long> storedBytes(String queue) {
+        return operator.queuesNamed(queue).findFirst().map(found -> Math.max(0, found.getPersistentSize()));
+    }
+
+    @Override
     public List<TopicSummary> topics() {
         var ids = cmqTopics.topics().stream()
                 .collect(Collectors.toMap(topic -> topic.name().address(), Topic::id));

@@ -13,7 +13,9 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,6 +32,7 @@ import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Logger;
 import org.apache.logging.log4j.core.appender.WriterAppender;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -142,6 +145,37 @@ final class QueueManagementTest {
     private int storedBytes(String queue) {
         var found = list("DescribeQueues withSize=1 queueName=" + queue, "queueList");
         return ((Number) found.get(0).getOrDefault("storedBytes", -1)).intValue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CORE", "AMQP"})
+    void connectionCountsMessagesOfOpenAndClosedSessions(String protocol) throws JMSException {
+        var name = "counted-" + protocol;
+        ConnectionFactory factory = protocol.equals("CORE")
+                ? new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port(Port.CORE))
+                : new JmsConnectionFactory("amqp://127.0.0.1:" + node.port(Port.AMQP));
+        try (var connection = factory.createConnection(ADMIN, TestNode.CREDENTIAL.secretKey())) {
+            connection.setClientID(name);
+            connection.start();
+            try (var closed = connection.createSession()) {
+                sendAndReceive(closed, name, 2);
+            }
+            sendAndReceive(connection.createSession(), name, 3);
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(list("DescribeConnections searchWord=" + name, "connectionList"))
+                            .extracting("tls", "producers", "consumers", "sentTotal", "deliveredTotal")
+                            .containsExactly(tuple(0, 1, 1, 5, 5)));
+        }
+    }
+
+    private static void sendAndReceive(Session session, String queue, int count) throws JMSException {
+        var producer = session.createProducer(session.createQueue(queue));
+        var consumer = session.createConsumer(session.createQueue(queue));
+        for (var n = 0; n < count; n++) {
+            producer.send(session.createTextMessage("counted"));
+            assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();
+        }
     }
 
     @Test

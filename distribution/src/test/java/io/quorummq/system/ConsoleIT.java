@@ -119,7 +119,9 @@ final class ConsoleIT {
         browser.click("Topics").awaitText("prices 2", "Retrying or delayed");
         browser.awaitNoText("– – –").screenshot("topics");
         browser.click("prices").awaitText("warehouse.labels", "to-orders").screenshot("topic");
-        browser.click("Connections").awaitText("Sessions", "warehouse").screenshot("connections");
+        browser.click("Connections").awaitText("TLS Sessions Producers Consumers In/s Out/s");
+        browser.awaitCondition("/warehouse.*\\sno\\s+2\\s+0\\s+1\\s+0\\s+[1-9]/s.test(document.body.innerText)")
+                .screenshot("connections");
         browser.resize(390, 800).click("Queues").awaitText("reminders").screenshot("phone");
         browser.click("reminders")
                 .awaitText("Depth", "Messages 12 Size", "KiB Leased 0")

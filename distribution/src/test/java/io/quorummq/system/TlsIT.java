@@ -134,6 +134,8 @@ final class TlsIT {
             producer.send(session.createTextMessage("over TLS"));
             assertThat(cmq.receiveMessage(queue, Duration.ZERO).get(SOON, TimeUnit.MILLISECONDS))
                     .hasValueSatisfying(message -> assertThat(message.body()).isEqualTo("over TLS"));
+            var listed = cmq.call("DescribeConnections", Map.of()).get(SOON, TimeUnit.MILLISECONDS);
+            assertThat(listed.objects("connectionList")).extracting("tls").containsOnly(1);
         }
     }
 

@@ -89,8 +89,21 @@ public interface Inventory {
         }
     }
 
-    /** A client connection with its numbers of sessions and consumers. */
-    record ConnectionSummary(String id, ClientInfo peer, int sessions, int consumers) {}
+    /**
+     * A client connection with its numbers of open sessions, producers and consumers.
+     *
+     * @param sent the messages that the client has sent on this connection, including rejected and uncommitted ones
+     * @param delivered the messages that were delivered to the client, including redeliveries
+     */
+    record ConnectionSummary(
+            String id,
+            ClientInfo peer,
+            boolean isTls,
+            int sessions,
+            int producers,
+            int consumers,
+            long sent,
+            long delivered) {}
 
     /**
      * A consumer and the number of unacknowledged messages that it holds. The IDs are empty for the consumer that

@@ -36,7 +36,11 @@ public final class DescribeConnections implements Action {
                 .put("connectionId", connection.id())
                 .peer(connection.peer())
                 .put("sessions", connection.sessions())
-                .put("consumers", connection.consumers());
+                .put("consumers", connection.consumers())
+                .put("producers", connection.producers())
+                .flag("tls", connection.isTls())
+                .put("sentTotal", connection.sent())
+                .put("deliveredTotal", connection.delivered());
     }
 
     @Override

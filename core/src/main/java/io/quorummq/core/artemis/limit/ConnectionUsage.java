@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
 import io.quorummq.core.artemis.connection.flow.OffloadedInput;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
@@ -39,6 +41,11 @@ public final class ConnectionUsage {
     private final LimitCounters ofBroker;
     private final LimitCounters own;
     private final AtomicInteger rejected = new AtomicInteger();
+
+    /** Artemis counts messages by producer and consumer, and forgets them when these close. */
+    private final AtomicLong sent = new AtomicLong();
+
+    private final AtomicLong deliveredToClosedConsumers = new AtomicLong();
 
     /**
      * The names of the connection's temporary and non-durable queues and addresses. Some may have been deleted since.
@@ -126,6 +133,29 @@ public final class ConnectionUsage {
         if (rejected.incrementAndGet() == REJECTIONS_MAX) {
             BackgroundTasks.after(server.getScheduledPool(), CLOSE_DELAY, this::close);
         }
+    }
+
+    public void countSent() {
+        sent.incrementAndGet();
+    }
+
+    public long sent() {
+        return sent.get();
+    }
+
+    public void countClosedConsumer(long delivered) {
+        deliveredToClosedConsumers.addAndGet(delivered);
+    }
+
+    public long deliveredToClosedConsumers() {
+        return deliveredToClosedConsumers.get();
+    }
+
+    /** Returns whether the client uses TLS, with this node or with the node that relays its connection. */
+    public boolean isTls() {
+        return channel()
+                .map(channel -> channel.pipeline().get(SslHandler.class))
+                .isPresent();
     }
 
     /** Counts a temporary or non-durable queue or address that is about to be created; a queue and its address count once. */

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
@@ -95,6 +96,11 @@ public final class ResourceLimitEngine implements EnginePart {
         }
         created.whenClosed(() -> connections.remove(id));
         return created;
+    }
+
+    /** Returns the usage of a connection without starting to track it. */
+    public Optional<ConnectionUsage> find(RemotingConnection connection) {
+        return Optional.ofNullable(connections.get(connection.getID()));
     }
 
     /** Counts a connection whose client has logged in. */

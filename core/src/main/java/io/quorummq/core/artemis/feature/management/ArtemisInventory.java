@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.BalanceAuditor;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -182,7 +183,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     private ClientInventory clients() {
-        return new ClientInventory(server, operator, monitor());
+        return new ClientInventory(server, operator, monitor(), context.part(ResourceLimitEngine.class));
     }
 
     private AcknowledgementMonitor monitor() {

@@ -3,6 +3,8 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.feature.consumer.HeldMessages;
+import io.quorummq.core.artemis.limit.ConnectionUsage;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.management.Inventory.ClientInfo;
@@ -24,7 +26,8 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the client connections and consumers of an engine. */
-record ClientInventory(ActiveMQServer server, OperatorAccess operator, AcknowledgementMonitor monitor) {
+record ClientInventory(
+        ActiveMQServer server, OperatorAccess operator, AcknowledgementMonitor monitor, ResourceLimitEngine limits) {
     List<ConnectionSummary> connections() {
         var sessions = server.getSessions().stream().collect(Collectors.groupingBy(ServerSession::getConnectionID));
         var isManager = operator.isManager();
@@ -36,12 +39,23 @@ record ClientInventory(ActiveMQServer server, OperatorAccess operator, Acknowled
                 .toList();
     }
 
-    private static ConnectionSummary figuresOf(RemotingConnection connection, List<ServerSession> sessions) {
+    private ConnectionSummary figuresOf(RemotingConnection connection, List<ServerSession> sessions) {
+        var usage = limits.find(connection);
+        var consumers = sessions.stream()
+                .flatMap(session -> session.getServerConsumers().stream())
+                .toList();
         return new ConnectionSummary(
                 String.valueOf(connection.getID()),
                 peerOf(connection, connection.getCreationTime()),
+                usage.filter(ConnectionUsage::isTls).isPresent(),
                 sessions.size(),
-                sessions.stream().mapToInt(ServerSession::getConsumerCount).sum());
+                sessions.stream().mapToInt(ServerSession::getProducerCount).sum(),
+                consumers.size(),
+                usage.map(ConnectionUsage::sent).orElse(0L),
+                usage.map(ConnectionUsage::deliveredToClosedConsumers).orElse(0L)
+                        + consumers.stream()
+                                .mapToLong(ServerConsumer::getMessagesDelivered)
+                                .sum());
     }
 
     /**

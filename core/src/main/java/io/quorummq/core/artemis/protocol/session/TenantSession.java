@@ -404,7 +404,11 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public boolean removeConsumer(long id) throws Exception {
         usage.removeLink(id);
+        var consumer = locateConsumer(id);
         var wasPresent = super.removeConsumer(id);
+        if (wasPresent && consumer != null) {
+            usage.connection().countClosedConsumer(consumer.getMessagesDelivered());
+        }
         uncheckedConsumers.remove(id);
         return wasPresent;
     }
@@ -507,6 +511,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean noAutoCreateQueue,
             RoutingContext context)
             throws Exception {
+        usage.connection().countSent();
         protocol.beforeSend(message);
         try {
             usage.requireCounted(sender);

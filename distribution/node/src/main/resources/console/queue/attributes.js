@@ -1,25 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { call } from "../api.js";
-import { count, duration } from "../format.js";
+import { count } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Answered, Card, Facts } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { Field, Form } from "../parts/form.js";
+import { Field, Form, Switch } from "../parts/form.js";
+import { BYTES, MESSAGES, parseQuantities, quantityFields, quantityText, SECONDS } from "../parts/quantities.js";
 import { useQuery } from "../query.js";
 
 const NUMBERS = {
-  visibilityTimeout: "Visibility timeout (seconds)",
-  ackTimeoutSeconds: "Acknowledgement timeout (seconds)",
-  pollingWaitSeconds: "Long polling wait (seconds)",
-  msgRetentionSeconds: "Retention (seconds)",
-  rewindSeconds: "Rewind window (seconds)",
-  maxMsgHeapNum: "Maximum messages",
-  maxMsgSize: "Maximum message size (bytes)",
-  maxQps: "Maximum sends per second",
-  maxBps: "Maximum bytes per second",
+  visibilityTimeout: { label: "Visibility timeout", units: SECONDS, min: 1, max: 43_200, unset: "default" },
+  ackTimeoutSeconds: { label: "Acknowledgement timeout", units: SECONDS, min: 1, max: 604_800 },
+  pollingWaitSeconds: { label: "Long polling wait", units: SECONDS, min: 0, max: 30, unset: "none" },
+  msgRetentionSeconds: { label: "Retention", units: SECONDS, min: 30, max: 315_360_000 },
+  rewindSeconds: { label: "Rewind window", units: SECONDS, hint: "At most the retention", unset: "none" },
+  maxMsgHeapNum: { label: "Maximum backlog", units: MESSAGES, min: 1, max: 1_000_000_000 },
+  maxMsgSize: { label: "Maximum message size", units: BYTES, min: 1024, max: 1_048_576 },
+  maxQps: { label: "Maximum sends per second", min: 1, max: 1_000_000_000 },
+  maxBps: { label: "Maximum bytes per second", units: BYTES, hint: "1 to 2,000,000,000 bytes" },
 };
-const POLICY = { maxReceiveCount: "Dead-letter after (receives)", maxTimeToLive: "Or dead-letter after (seconds)" };
+const POLICY = {
+  maxReceiveCount: { label: "Dead-letter after (receives)", min: 1, max: 1000, unset: "none" },
+  maxTimeToLive: { label: "Or dead-letter after (time)", units: SECONDS, min: 300, max: 43_200, unset: "none" },
+};
+const QUANTITIES = { ...NUMBERS, ...POLICY };
+const LABELS = { deadLetterQueueName: "Dead-letter queue", trace: "Trace", orderedGroups: "Ordered groups" };
 
 /** Converts attributes to form values. All values are strings, and unset attributes are empty. */
 function valuesOf(attributes) {
@@ -47,6 +53,14 @@ function policyOf({ deadLetterQueueName, maxReceiveCount, maxTimeToLive }) {
   return { deadLetterQueueName, policy: maxReceiveCount ? 0 : 1, maxReceiveCount, maxTimeToLive };
 }
 
+/** Returns the label of an attribute and the text of its change. */
+function changeOf(name, ...values) {
+  const quantity = QUANTITIES[name];
+  const plain = (value) => (name === "deadLetterQueueName" ? value || "none" : ["off", "on"][value]);
+  const texts = values.map((value) => (quantity ? quantityText(quantity, value) : plain(value)));
+  return [quantity?.label ?? LABELS[name], texts.join(" → ")];
+}
+
 async function preview(queueName, before, after) {
   const changed = Object.keys(after).filter((name) => after[name] !== before[name]);
   if (changed.length === 0) {
@@ -56,7 +70,7 @@ async function preview(queueName, before, after) {
     name in POLICY || name === "deadLetterQueueName" ? policyOf(after) : { [name]: after[name] || "none" };
   const changes = Object.assign({ queueName }, ...changed.map(parameterOf));
   const { tooOldMsgNum } = await call("PreviewQueueAttributes", changes);
-  const facts = changed.map((name) => [name, `${before[name] || "none"} → ${after[name] || "none"}`]);
+  const facts = changed.map((name) => changeOf(name, before[name], after[name]));
   const loss = html`<p class="notice bad">At least ${count(tooOldMsgNum, "message")} will exceed the new age limit and be removed from the queue immediately.</p>`;
   openDialog({
     title: `Change ${queueName}`,
@@ -71,24 +85,16 @@ function AttributeForm({ queueName }) {
   const query = useQuery("GetQueueAttributes", { queueName }, { live: false });
   const form = (attributes) => {
     const values = valuesOf(attributes);
-    const field = ([name, label]) => html`
-      <${Field} label=${label} hint=${name} name=${name} type="number" min="0" placeholder="none"
-        initial=${values[name]} />`;
     return html`
-      <${Form} submit="Preview…" onSubmit=${(after) => preview(queueName, values, after)}>
+      <p class="muted">Enter a time or a size with its unit, such as 90 minutes or 256 KiB. Empty an input to unset it.</p>
+      <${Form} submit="Preview…" onSubmit=${(after) => preview(queueName, values, parseQuantities(QUANTITIES, after))}>
         <div class="columns">
-          ${Object.entries(NUMBERS).map(field)}
-          <${Field} label="Dead-letter queue" name="deadLetterQueueName" placeholder="default from broker.xml"
+          ${quantityFields(NUMBERS, values)}
+          <${Field} label=${LABELS.deadLetterQueueName} name="deadLetterQueueName" placeholder="default from broker.xml"
             initial=${values.deadLetterQueueName} />
-          ${Object.entries(POLICY).map(field)}
-          <${Field} label="Trace" name="trace" as="select" initial=${values.trace}>
-            <option value="0">off</option>
-            <option value="1">on</option>
-          <//>
-          <${Field} label="Ordered groups" name="orderedGroups" as="select" initial=${values.orderedGroups}>
-            <option value="0">off</option>
-            <option value="1">on</option>
-          <//>
+          ${quantityFields(POLICY, values)}
+          <${Switch} label=${LABELS.trace} name="trace" initial=${values.trace} />
+          <${Switch} label=${LABELS.orderedGroups} name="orderedGroups" initial=${values.orderedGroups} />
         </div>
       <//>`;
   };
@@ -97,20 +103,22 @@ function AttributeForm({ queueName }) {
 
 /** Sets the only attribute of a queue that the CMQ API cannot access. */
 function AckTimeoutButton({ queue: { queueName, ackTimeoutSeconds } }) {
+  const quantities = { seconds: NUMBERS.ackTimeoutSeconds };
+  const current = `${ackTimeoutSeconds || ""}`;
   const ask = () =>
     openDialog({
       title: `Change ${queueName}`,
       submit: "Save",
-      body: html`<${Field} label=${NUMBERS.ackTimeoutSeconds} name="seconds" type="number" min="0" placeholder="none"
-        initial=${`${ackTimeoutSeconds || ""}`} />`,
-      perform: async ({ seconds }) => {
+      body: quantityFields(quantities, { seconds: current }),
+      perform: async (values) => {
+        const { seconds } = parseQuantities(quantities, values);
         await call("SetAckTimeout", { queueName, ackTimeoutSeconds: seconds || "none" });
         return "Saved the timeout.";
       },
     });
   return html`
     <div class="row">
-      <span>Acknowledgement timeout: ${ackTimeoutSeconds ? duration(ackTimeoutSeconds) : "none"}</span>
+      <span>Acknowledgement timeout: ${quantityText(quantities.seconds, current)}</span>
       <button onClick=${ask}>Change…</button>
     </div>`;
 }

@@ -7,6 +7,7 @@ import { badge, Heading } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
 import { changesOf, Field, Switch } from "../parts/form.js";
 import { List, useList } from "../parts/list.js";
+import { BYTES, parseQuantities, quantityFields } from "../parts/quantities.js";
 import { figures } from "../parts/table.js";
 import { isSharded } from "../shards.js";
 
@@ -14,24 +15,19 @@ import { isSharded } from "../shards.js";
 const AS_ONESELF = { tenant: undefined };
 
 const LIMITS = {
-  maxQps: "Requests per second",
-  maxBps: "Bytes sent per second",
-  maxQueues: "Queues",
-  maxTopics: "Topics",
-  maxSubscriptions: "Subscriptions",
-  maxConnections: "Connections",
-  maxLeased: "Leased messages",
-  maxDelayed: "Delayed messages",
+  maxQps: { label: "Requests per second" },
+  maxBps: { label: "Bytes sent per second", units: BYTES },
+  maxQueues: { label: "Queues" },
+  maxTopics: { label: "Topics" },
+  maxSubscriptions: { label: "Subscriptions" },
+  maxConnections: { label: "Connections" },
+  maxLeased: { label: "Leased messages" },
+  maxDelayed: { label: "Delayed messages" },
 };
 
 const limitsOf = (tenant) => Object.fromEntries(Object.keys(LIMITS).map((name) => [name, `${tenant[name] ?? ""}`]));
-
-function limitInputs(initial) {
-  const field = ([name, label]) => html`
-    <${Field} label=${label} hint=${name} name=${name} type="number" min="0" placeholder="no limit"
-      initial=${initial[name]} />`;
-  return html`<div class="pairs">${Object.entries(LIMITS).map(field)}</div>`;
-}
+const limitInputs = (initial) => html`<div class="pairs">${quantityFields(LIMITS, initial)}</div>`;
+const limitChanges = (initial, values) => changesOf(initial, parseQuantities(LIMITS, values));
 
 function askToCreate(status) {
   const initial = limitsOf({});
@@ -50,7 +46,7 @@ function askToCreate(status) {
       ${shards}${limitInputs(initial)}`,
     perform: async (values) => {
       const { tenantName, shard } = values;
-      await call("CreateTenant", { ...AS_ONESELF, tenantName, shard, ...changesOf(initial, values) });
+      await call("CreateTenant", { ...AS_ONESELF, tenantName, shard, ...limitChanges(initial, values) });
       return `Created tenant ${tenantName}.`;
     },
   });
@@ -68,7 +64,7 @@ function askForLimits(tenant) {
         hint="Allows splits that divide the tenant's queues and topics among several shards." />
       <p>Lowering a limit removes nothing that already exists.</p>`,
     perform: async (values) => {
-      await call("SetTenantAttributes", { ...AS_ONESELF, tenantName, ...changesOf(initial, values) });
+      await call("SetTenantAttributes", { ...AS_ONESELF, tenantName, ...limitChanges(initial, values) });
       return `Saved the limits of ${tenantName}.`;
     },
   });

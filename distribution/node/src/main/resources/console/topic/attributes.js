@@ -4,14 +4,22 @@ import { call } from "../api.js";
 import { time } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Card, Facts } from "../parts/blocks.js";
-import { changesOf, Field, Form, Switch } from "../parts/form.js";
+import { changesOf, Form, Switch } from "../parts/form.js";
 import { tell } from "../parts/notices.js";
+import { BYTES, parseQuantities, quantityFields } from "../parts/quantities.js";
 import { refresh } from "../query.js";
+
+const QUANTITIES = {
+  maxMsgSize: { label: "Maximum message size", units: BYTES, min: 1024, max: 1_048_576, unset: "" },
+};
 
 export function TopicAttributes({ topic }) {
   const initial = { maxMsgSize: `${topic.maxMsgSize}`, trace: `${topic.trace}` };
   const save = async (values) => {
-    const changes = changesOf(initial, values);
+    const changes = changesOf(initial, parseQuantities(QUANTITIES, values));
+    if (changes.maxMsgSize === "none") {
+      throw new Error("Enter a maximum message size.");
+    }
     if (Object.keys(changes).length === 0) {
       throw new Error("There are no changes to save.");
     }
@@ -28,8 +36,7 @@ export function TopicAttributes({ topic }) {
     <${Card} title="Attributes">
       <${Form} submit="Save" onSubmit=${save}>
         <div class="columns">
-          <${Field} label="Maximum message size (bytes)" hint="maxMsgSize" name="maxMsgSize" type="number" min="0"
-            required initial=${initial.maxMsgSize} />
+          ${quantityFields(QUANTITIES, initial)}
           <${Switch} label="Trace" name="trace" initial=${initial.trace} />
         </div>
       <//>

@@ -167,6 +167,11 @@ final class ConsoleIT {
     }
 
     @Test
+    void attributesAreShownAndEnteredWithUnits() throws Exception {
+        new ConsoleScenarios(logIn(follower(), OPERATOR), shop).changeAttributesWithUnits();
+    }
+
+    @Test
     void tenantIsCreatedLimitedAndDeleted() throws Exception {
         new ConsoleScenarios(logIn(follower(), OPERATOR), shop).createLimitAndDeleteTenant();
     }
@@ -275,7 +280,7 @@ final class ConsoleIT {
         browser.fill("visibilityTimeout", "45")
                 .fill("deadLetterQueueName", "reminders")
                 .fill("maxReceiveCount", "3");
-        browser.click("Preview…").awaitText("30 → 45").click("Save").awaitText("Saved");
+        browser.click("Preview…").awaitText("Visibility timeout 30 seconds → 45 seconds").click("Save").awaitText("Saved");
         browser.click("Activity")
                 .awaitText("Depth")
                 .click("Attributes")
@@ -318,7 +323,7 @@ final class ConsoleIT {
         }
         browser.click("Queues").fill("search", "labels").click("warehouse.labels");
         browser.awaitText("Depth").click("Attributes").click("Change…");
-        browser.fill("seconds", "120").click("Save").awaitText("Acknowledgement timeout: 2 min");
+        browser.fill("seconds", "2 min").click("Save").awaitText("Acknowledgement timeout: 2 minutes");
 
         assertThat(logs()).containsPattern("audit.*operator.*closed consumer .* of queue org.held");
     }

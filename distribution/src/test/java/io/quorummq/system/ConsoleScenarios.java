@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.console.Browser;
 import io.quorummq.push.TestEndpoint;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -59,8 +60,9 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
         browser.click("Topics").click("New topic…").fill("name", "prices");
         browser.choose("CMQ: subscriptions filter by routing").click("Create").awaitText("The name is already in use");
         browser.fill("name", "weather").click("Create").click("Attributes");
+        browser.fill("maxMsgSize", "").click("Save").awaitText("Enter a maximum message size.");
         browser.fill("maxMsgSize", "1").click("Save").awaitText("maxMsgSize=1,");
-        browser.fill("maxMsgSize", "2048").choose("on").click("Save").awaitText("Saved the attributes.");
+        browser.fill("maxMsgSize", "2 KB").choose("on").click("Save").awaitText("Saved the attributes.");
         browser.click("Subscribers").click("Subscribe…").awaitText("Binding keys");
         browser.fill("subscriptionName", "europe")
                 .fill("endpoint", "forecasts")
@@ -86,12 +88,42 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
         shop.call("DeleteQueue", Map.of("queueName", "forecasts"));
     }
 
+    void changeAttributesWithUnits() throws IOException {
+        shop.call("CreateQueue", Map.of("queueName", "measured"));
+        browser.click("Queues").click("measured").click("Attributes");
+        browser.awaitText("Retention 30 seconds to 10 years", "1 KiB to 1 MiB")
+                .awaitCondition("document.forms[0].msgRetentionSeconds.value === '4 days'");
+        for (var invalid : List.of("1,5 days", "500 ms", "4 KiB", "0.5", "-1", "days")) {
+            browser.fill("msgRetentionSeconds", invalid).click("Preview…");
+            browser.awaitText("Retention: \"" + invalid + "\" is not valid.");
+        }
+        browser.fill("msgRetentionSeconds", "96h").click("Preview…").awaitText("There are no changes to preview.");
+
+        browser.fill("msgRetentionSeconds", "1.1 hours").fill("maxMsgHeapNum", "2,000,000");
+        browser.fill("maxMsgSize", "no limit").fill("maxBps", "1.5 MB").choose("on").click("Preview…");
+        browser.awaitText(
+                        "Retention 4 days → 66 minutes",
+                        "100,000,000 messages → 2,000,000 messages",
+                        "64 KiB → no limit",
+                        "no limit → 1,536 KiB",
+                        "Trace off → on")
+                .click("Save")
+                .awaitText("Saved the attributes.");
+
+        assertThat(shop.call("GetQueueAttributes", Map.of("queueName", "measured")).members())
+                .containsEntry("msgRetentionSeconds", 3960)
+                .containsEntry("maxMsgHeapNum", 2_000_000)
+                .containsEntry("maxBps", 1_572_864)
+                .containsEntry("unlimited", List.of("maxMsgSize"));
+        shop.call("DeleteQueue", Map.of("queueName", "measured"));
+    }
+
     void createLimitAndDeleteTenant() throws IOException {
         browser.click("Tenants").click("New tenant…").fill("tenantName", "Hooli");
         browser.fill("maxQueues", "1").click("Create").awaitText("lowercase letters, digits and hyphens, beginning");
         browser.fill("tenantName", "hooli").click("Create").awaitText("hooli 0 0 of 1");
-        browser.click("hooli", "Limits…").fill("maxQps", "500").fill("maxTopics", "20");
-        browser.click("Save").awaitText("0 of 1 0 of 20", "500 requests/s").screenshot("tenants");
+        browser.click("hooli", "Limits…").fill("maxQps", "500").fill("maxTopics", "20").fill("maxBps", "2 MiB");
+        browser.click("Save").awaitText("0 of 1 0 of 20", "500 requests/s, 2 MiB/s").screenshot("tenants");
         browser.click("hooli", "Limits…").fill("maxQueues", "").click("Save").awaitText("hooli 0 0 0 of 20");
 
         assertThat(shop.call("DescribeTenants", Map.of("searchWord", "hooli")).objects("tenantList"))

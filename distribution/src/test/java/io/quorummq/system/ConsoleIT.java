@@ -132,7 +132,7 @@ final class ConsoleIT {
         browser.click("Topics")
                 .click("New topic…")
                 .fill("name", "news")
-                .choose("CMQ:")
+                .choose("Filter by tags, messages")
                 .click("Create")
                 .awaitText("No subscriptions.", "No client has subscribed with these protocols.");
     }
@@ -201,7 +201,9 @@ final class ConsoleIT {
                 .click("Queues")
                 .click("New queue…")
                 .fill("name", "org.scratch")
+                .awaitText("No limits: keeps messages")
                 .click("Create");
+        browser.click("Attributes").awaitCondition("document.forms[0]?.msgRetentionSeconds.value === ''");
         browser.click("Send…").fill("msgBody", "grüße & 100%").click("Send").awaitText("Sent message");
         shop.send("org.scratch", new byte[] {0, (byte) 0xff, 'A'});
         shop.send("org.scratch", "many", Collections.nCopies(21, "filler").toArray(String[]::new));

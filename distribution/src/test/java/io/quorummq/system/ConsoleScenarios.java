@@ -58,7 +58,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
     void createChangeTraceAndDeleteTopic() {
         shop.call("CreateQueue", Map.of("queueName", "forecasts"));
         browser.click("Topics").click("New topic…").fill("name", "prices");
-        browser.choose("CMQ: subscriptions filter by routing").click("Create").awaitText("The name is already in use");
+        browser.choose("Filter by routing keys").click("Create").awaitText("The name is already in use");
         browser.fill("name", "weather").click("Create").click("Attributes");
         browser.fill("maxMsgSize", "").click("Save").awaitText("Enter a maximum message size.");
         browser.fill("maxMsgSize", "1").click("Save").awaitText("maxMsgSize=1,");
@@ -89,8 +89,8 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
     }
 
     void changeAttributesWithUnits() throws IOException {
-        shop.call("CreateQueue", Map.of("queueName", "measured"));
-        browser.click("Queues").click("measured").click("Attributes");
+        browser.click("Queues").click("New queue…").fill("name", "measured").choose("Default limits");
+        browser.screenshot("tmp-create").click("Create").click("Attributes");
         browser.awaitText("Retention 30 seconds to 10 years", "1 KiB to 1 MiB")
                 .awaitCondition("document.forms[0].msgRetentionSeconds.value === '4 days'");
         for (var invalid : List.of("1,5 days", "500 ms", "4 KiB", "0.5", "-1", "days")) {
@@ -107,7 +107,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                         "64 KiB → no limit",
                         "no limit → 1,536 KiB",
                         "Trace off → on")
-                .click("Save")
+                .screenshot("tmp-preview").click("Save")
                 .awaitText("Saved the attributes.");
 
         assertThat(shop.call("GetQueueAttributes", Map.of("queueName", "measured")).members())

@@ -21,7 +21,7 @@ export function countColumns(nowMillis, rate, incomingTotal, delayedTitle = "Del
 /** Columns shared by the connection and consumer lists. */
 export const CLIENT_COLUMNS = [
   { title: "User", cell: (row) => row.user, look: "name" },
-  { title: "Protocol", cell: (row) => badge(row.protocol) },
+  { title: "Protocol", cell: (row) => badge(row.protocol === "CMQ" ? "HTTP" : row.protocol) },
   { title: "Remote address", cell: (row) => row.remoteAddress },
   { title: "Client ID", cell: (row) => row.clientId, look: "text" },
   { title: "Since", cell: (row) => time(row.sinceMillis) },

@@ -45,6 +45,8 @@ export function Placement({ placement }) {
   const { copies, maintenanceSeconds, nodes, running, planned, autoSplit } = placement;
   const obstacles = [...placement.obstacles, ...(autoSplit?.obstacles ?? [])];
   const moves = [...running.map((move) => ({ ...move, isRunning: true })), ...planned];
+  const everyNode = copies ? `one on every node, up to ${copies}` : "one on every node";
+  const replicas = copies && copies <= nodes.length ? copies : everyNode;
   const maintenance = html`
     <p class="notice warn">Maintenance ends in ${duration(maintenanceSeconds)}. No new move starts until then.</p>`;
   const blocked = html`
@@ -57,7 +59,7 @@ export function Placement({ placement }) {
     ${autoSplit?.planned.map((step) => html`<p class="notice warn">Planned: ${step}</p>`)}
     ${obstacles.length > 0 && blocked}
     <${Card} title="Nodes">
-      <p class="muted">Replicas of each data shard: ${copies || "one on every node"}. Every node has shard 0.</p>
+      <p class="muted">Replicas of each data shard: ${replicas}. Every node has shard 0.</p>
       <${Table} columns=${NODE_COLUMNS} rows=${nodes} />
     <//>
     ${moves.length > 0 && html`<${Card} title="Replica moves"><${Table} columns=${MOVE_COLUMNS} rows=${moves} /><//>`}`;

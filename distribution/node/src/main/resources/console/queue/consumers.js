@@ -29,7 +29,7 @@ function columns(queueName, nowMillis) {
     ...CLIENT_COLUMNS,
     { title: "Selector", cell: (row) => row.selector, look: "text" },
     figures("Unacknowledged", (row) => row.held),
-    { title: "Oldest message", cell: (row) => row.oldestMsgId },
+    { title: "Oldest message ID", cell: (row) => row.oldestMsgId },
     { title: "Waiting", cell: (row) => row.oldestMsgId && waiting(row), look: "figure" },
     { title: "Since last ack", cell: (row) => age(row.lastAcknowledgedMillis, nowMillis), look: "figure" },
     {

@@ -9,11 +9,12 @@ import { refresh, useQuery } from "../query.js";
 import { link, refine, route } from "../route.js";
 
 const TONES = { delivered: "accent", deleted: "good", returned: "warn", expired: "bad", "dead-lettered": "bad" };
+/** Requests of the REST API and the console are recorded as "by CMQ" too, so the label names what they share. */
 const COLUMNS = [
   { title: "Time", cell: (event) => `${time(event.timeMillis)}.${String(event.timeMillis).slice(-3)}` },
   { title: "Stage", cell: (event) => badge(event.stage, TONES[event.stage]) },
   { title: "Message", cell: (event) => event.msgId },
-  { title: "Client", cell: (event) => event.client, look: "text" },
+  { title: "Client", cell: (event) => event.client?.replace(/ by CMQ$/, " by HTTP"), look: "text" },
   { title: "Detail", cell: (event) => event.detail, look: "text" },
 ];
 const SUBSCRIPTION = { title: "Subscription", cell: (event) => event.subscriptionName, look: "text" };

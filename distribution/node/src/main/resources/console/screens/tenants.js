@@ -21,7 +21,7 @@ const LIMITS = {
   maxTopics: { label: "Topics" },
   maxSubscriptions: { label: "Subscriptions" },
   maxConnections: { label: "Connections" },
-  maxLeased: { label: "Leased messages" },
+  maxLeased: { label: "Messages leased over HTTP" },
   maxDelayed: { label: "Delayed messages" },
 };
 
@@ -111,7 +111,8 @@ const USAGE = [
   usage("Topics", "topics", "maxTopics"),
   usage("Subscriptions", "subscriptions", "maxSubscriptions"),
   usage("Connections", "connections", "maxConnections"),
-  usage("Leased", "leased", "maxLeased"),
+  // Unlike the count of a queue, this quota leaves out the messages that consumers of other protocols hold.
+  usage("HTTP leases", "leased", "maxLeased"),
   usage("Delayed", "delayed", "maxDelayed"),
   { title: "Rate limits", cell: ratesOf, look: "text" },
   figures("Throttled", (row) => row.throttledTotal),

@@ -132,7 +132,7 @@ final class ConsoleIT {
         browser.click("Topics")
                 .click("New topic…")
                 .fill("name", "news")
-                .choose("Filter by tags, messages")
+                .choose("Filter by tags, messages up to 64")
                 .click("Create")
                 .awaitText("No subscriptions.", "No client has subscribed with these protocols.");
     }
@@ -167,7 +167,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void attributesAreShownAndEnteredWithUnits() throws Exception {
+    void attributesAreShownAndEnteredWithUnits() {
         new ConsoleScenarios(logIn(follower(), OPERATOR), shop).changeAttributesWithUnits();
     }
 
@@ -273,7 +273,8 @@ final class ConsoleIT {
                 .click("Queues")
                 .click("invoices")
                 .click("Trace")
-                .awaitText("produced", "delivered")
+                .awaitText("produced", "delivered", " by HTTP")
+                .awaitNoText("by CMQ")
                 .screenshot("trace");
 
         browser.click("Balance").awaitText("entered since then");
@@ -282,7 +283,10 @@ final class ConsoleIT {
         browser.fill("visibilityTimeout", "45")
                 .fill("deadLetterQueueName", "reminders")
                 .fill("maxReceiveCount", "3");
-        browser.click("Preview…").awaitText("Visibility timeout 30 seconds → 45 seconds").click("Save").awaitText("Saved");
+        browser.click("Preview…")
+                .awaitText("Visibility timeout 30 seconds → 45 seconds")
+                .click("Save")
+                .awaitText("Saved");
         browser.click("Activity")
                 .awaitText("Depth")
                 .click("Attributes")
@@ -308,7 +312,7 @@ final class ConsoleIT {
             idle.setClientID("idler");
             spare.setClientID("spare");
             idle.createConsumer(idle.createQueue("org.held"));
-            logIn(follower(), OPERATOR).click("Queues").click("org.held").awaitText("idler", "Oldest message");
+            logIn(follower(), OPERATOR).click("Queues").click("org.held").awaitText("idler", "Oldest message ID");
             browser.resize(800, 800)
                     .awaitCondition(
                             "document.querySelector('td.buttons button').getBoundingClientRect().right < innerWidth")
@@ -563,6 +567,7 @@ final class ConsoleIT {
         browser.click("Shards")
                 .awaitText("Shard 0 default, and all not listed below", "Shard 1 initech")
                 .awaitText("Shard 0 healthy", "Shard 1 healthy " + here.label() + " 3 of 3 1")
+                .awaitText("Replicas of each data shard: 3.")
                 .screenshot("shards");
         browser.awaitText("No messages are waiting to be forwarded")
                 .click("Shard 1" + others.get(0).label(), "Make leader…")

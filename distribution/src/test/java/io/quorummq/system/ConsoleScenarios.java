@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.console.Browser;
 import io.quorummq.push.TestEndpoint;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,7 +76,9 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
         assertThat(shop.call("GetTopicAttributes", Map.of("topicName", "weather"))
                         .number("maxMsgSize"))
                 .isEqualTo(2048);
-        browser.click("forecasts").awaitText("Messages 1").click("Send…").fill("msgBody", "snow");
+        browser.click("forecasts").awaitText("Messages 1");
+        shop.cmq().receiveMessage("forecasts", Duration.ofSeconds(30)).join();
+        browser.awaitText("Since last ack – HTTP").click("Send…").fill("msgBody", "snow");
         browser.click("More options").fill("delaySeconds", "600").click("Send").awaitText("Delayed 1");
         browser.click("Topics").click("weather").click("Trace").clickUntilText("Search", "Stage", "Subscription");
 
@@ -88,9 +91,9 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
         shop.call("DeleteQueue", Map.of("queueName", "forecasts"));
     }
 
-    void changeAttributesWithUnits() throws IOException {
+    void changeAttributesWithUnits() {
         browser.click("Queues").click("New queue…").fill("name", "measured").choose("Default limits");
-        browser.screenshot("tmp-create").click("Create").click("Attributes");
+        browser.click("Create").click("Attributes");
         browser.awaitText("Retention 30 seconds to 10 years", "1 KiB to 1 MiB")
                 .awaitCondition("document.forms[0].msgRetentionSeconds.value === '4 days'");
         for (var invalid : List.of("1,5 days", "500 ms", "4 KiB", "0.5", "-1", "days")) {
@@ -100,17 +103,21 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
         browser.fill("msgRetentionSeconds", "96h").click("Preview…").awaitText("There are no changes to preview.");
 
         browser.fill("msgRetentionSeconds", "1.1 hours").fill("maxMsgHeapNum", "2,000,000");
-        browser.fill("maxMsgSize", "no limit").fill("maxBps", "1.5 MB").choose("on").click("Preview…");
+        browser.fill("maxMsgSize", "no limit")
+                .fill("maxBps", "1.5 MB")
+                .choose("on")
+                .click("Preview…");
         browser.awaitText(
                         "Retention 4 days → 66 minutes",
                         "100,000,000 messages → 2,000,000 messages",
                         "64 KiB → no limit",
                         "no limit → 1,536 KiB",
                         "Trace off → on")
-                .screenshot("tmp-preview").click("Save")
+                .click("Save")
                 .awaitText("Saved the attributes.");
 
-        assertThat(shop.call("GetQueueAttributes", Map.of("queueName", "measured")).members())
+        assertThat(shop.call("GetQueueAttributes", Map.of("queueName", "measured"))
+                        .members())
                 .containsEntry("msgRetentionSeconds", 3960)
                 .containsEntry("maxMsgHeapNum", 2_000_000)
                 .containsEntry("maxBps", 1_572_864)
@@ -122,8 +129,13 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
         browser.click("Tenants").click("New tenant…").fill("tenantName", "Hooli");
         browser.fill("maxQueues", "1").click("Create").awaitText("lowercase letters, digits and hyphens, beginning");
         browser.fill("tenantName", "hooli").click("Create").awaitText("hooli 0 0 of 1");
-        browser.click("hooli", "Limits…").fill("maxQps", "500").fill("maxTopics", "20").fill("maxBps", "2 MiB");
-        browser.click("Save").awaitText("0 of 1 0 of 20", "500 requests/s, 2 MiB/s").screenshot("tenants");
+        browser.click("hooli", "Limits…")
+                .fill("maxQps", "500")
+                .fill("maxTopics", "20")
+                .fill("maxBps", "2 MiB");
+        browser.click("Save")
+                .awaitText("HTTP leases", "0 of 1 0 of 20", "500 requests/s, 2 MiB/s")
+                .screenshot("tenants");
         browser.click("hooli", "Limits…").fill("maxQueues", "").click("Save").awaitText("hooli 0 0 0 of 20");
 
         assertThat(shop.call("DescribeTenants", Map.of("searchWord", "hooli")).objects("tenantList"))
@@ -146,6 +158,10 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
         browser.awaitText("orders has a stuck consumer", "initech.reports have waited in an outbox for 7 min");
         browser.awaitText("invoices has messages older than").awaitNoText("DLQ has messages older than");
         browser.click("outbox").awaitText("initech.reports Shard 0 Shard 1 15 7 min it has no leader");
+        browser.amendResponses("DescribeCluster", """
+                {"placement": {"copies": 3, "running": [], "planned": [], "obstacles": [], "underReplicated": [],
+                               "nodes": [{"node": "n1", "shards": [1], "leads": [0, 1]}]}}""");
+        browser.awaitText("Replicas of each data shard: one on every node, up to 3.");
         browser.click("Queues").awaitText("reminders", "A shard is unavailable, so this data is incomplete.");
     }
 }

@@ -214,7 +214,7 @@ final class ConsoleIT {
                 .awaitText("00 ff 41 ..A")
                 .press(Keys.ESCAPE);
         browser.click("Next")
-                .awaitText("21–23")
+                .awaitText("21–23", "Apply to every waiting message in the queue (23)")
                 .fill("selector", "note IS NULL")
                 .click("Browse")
                 .awaitText("grüße")
@@ -356,7 +356,7 @@ final class ConsoleIT {
         var bodies = shop.deadLetter("com.acme.payments", 24);
         shop.call("DeclareQueue", Map.of("queueName", "parked"));
         logIn(follower(), OPERATOR).click("Dead letters").click("Browse 24");
-        browser.awaitText("Apply to every waiting message in the queue (24)");
+        browser.awaitText("Apply to every matching message in the queue");
         browser.clickFirst(":4701,", "input")
                 .clickFirst(":4702,", "input")
                 .awaitText("2 selected messages")
@@ -577,7 +577,7 @@ final class ConsoleIT {
                 "The leader of shard 1 changed from", " to " + others.get(0).label() + ".");
 
         browser.chooseTenant("initech").click("Users").click("of-initech", "Near…");
-        browser.fill("near", "reports").click("Save").awaitText("of-initech quorummq-admin reports");
+        browser.fill("near", "reports").click("Save").awaitText("of-initech quorummq-admin full access reports");
         browser.chooseTenant("default").click("Tenants").awaitText("Name Shard", "initech 1");
         new ConsoleScenarios(browser.click("Overview"), shop).showStalledWorkAndPartialLists();
         assertThat(logs()).contains("operator (console): requested cluster command shard-transfer");

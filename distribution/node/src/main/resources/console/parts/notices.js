@@ -16,7 +16,8 @@ export function Toast() {
   const [toast, setToast] = useState(null);
   useWindowEvent("toast", (event) => setToast(event.detail));
   useEffect(() => {
-    const timer = setTimeout(() => setToast(null), TOAST_MILLIS);
+    // The timer can still fire after the next toast has appeared, because effects run only after painting.
+    const timer = setTimeout(() => setToast((shown) => (shown === toast ? null : shown)), TOAST_MILLIS);
     return () => clearTimeout(timer);
   }, [toast]);
   return html`<div role="status">${toast && html`<p class="toast">${toast.text}</p>`}</div>`;

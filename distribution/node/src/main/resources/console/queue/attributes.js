@@ -22,7 +22,7 @@ const NUMBERS = {
 };
 const POLICY = {
   maxReceiveCount: { label: "Dead-letter after (receives)", min: 1, max: 1000, unset: "none" },
-  maxTimeToLive: { label: "Or dead-letter after (time)", units: SECONDS, min: 300, max: 43_200, unset: "none" },
+  maxTimeToLive: { label: "Or dead-letter after (time)", units: SECONDS, min: 1, max: 315_360_000, unset: "none" },
 };
 const QUANTITIES = { ...NUMBERS, ...POLICY };
 const LABELS = { deadLetterQueueName: "Dead-letter queue", trace: "Trace", orderedGroups: "Ordered groups" };

@@ -41,7 +41,7 @@ function askToAdd(hasPermissions) {
     submit: "Add",
     body: html`
       <${Field} label="Name" name="user" placeholder="generated if empty"
-        hint="Only names that begin with AKID can sign HTTP requests." />
+        hint="Only CMQ SDKs need a name that begins with AKID." />
       ${roleFields([])}
       <p>If all three are empty, the user has ${hasPermissions ? "no permissions" : "full access"}.</p>`,
     perform: async (values) => {

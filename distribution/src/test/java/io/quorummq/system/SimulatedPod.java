@@ -159,8 +159,7 @@ final class SimulatedPod {
                 .map(word -> " '" + word.value() + "'")
                 .collect(joining());
         if (!words.isEmpty()) {
-            return machine.attempt(ContainerImage.exec(name(), words))
-                    .isSuccess();
+            return machine.attempt(ContainerImage.exec(name(), words)).isSuccess();
         }
         var request = container.at(probe + ".httpGet");
         var port = container.named("ports", request.text("port"));

@@ -14,7 +14,7 @@ const NUMBERS = {
   ackTimeoutSeconds: { label: "Acknowledgement timeout", units: SECONDS, min: 1, max: 604_800 },
   pollingWaitSeconds: { label: "Long polling wait", units: SECONDS, min: 0, max: 30, unset: "none" },
   msgRetentionSeconds: { label: "Retention", units: SECONDS, min: 30, max: 315_360_000 },
-  rewindSeconds: { label: "Rewind window", units: SECONDS, hint: "At most the retention", unset: "none" },
+  rewindSeconds: { label: "Rewind window", units: SECONDS, hint: "At most the retention and 15 days", unset: "none" },
   maxMsgHeapNum: { label: "Maximum backlog", units: MESSAGES, min: 1, max: 1_000_000_000 },
   maxMsgSize: { label: "Maximum message size", units: BYTES, min: 1024, max: 1_048_576 },
   maxQps: { label: "Maximum sends per second", min: 1, max: 1_000_000_000 },

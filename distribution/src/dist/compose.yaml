@@ -35,6 +35,15 @@ services:
     <<: *node
     environment: [QUORUMMQ_TRIAL=true, QUORUMMQ_HOME=/var/lib/quorummq/cluster/n3]
     ports: ["127.0.0.1:8082:8080", "127.0.0.1:9092:9090", "127.0.0.1:5674:5672", "127.0.0.1:61618:61616"]
+  # Runs a command beside the nodes, as in "docker compose run --rm client status".
+  client:
+    image: quorummq:local
+    profiles: [client]
+    command: [status]
+    environment: [QUORUMMQ_HOME=/var/lib/quorummq/cluster/n1]
+    volumes: ["data:/var/lib/quorummq"]
+    healthcheck:
+      disable: true
 
 volumes:
   data:

@@ -48,7 +48,7 @@ final class ContainerIT {
 
         var key = machine.run("{ " + steps.get(0) + "; } >/dev/null; echo $QUORUMMQ_SECRET_KEY");
         awaitHealthy();
-        assertThat(machine.run(steps.get(1))).contains("\"body\":\"hello\"");
+        assertThat(machine.run(steps.get(1))).contains("\"body\":\"hello\"", "\"status\":403");
         assertThat(logInToConsole("admin", key, "127.0.0.1:9090")).isEqualTo("200");
         assertThat(logInToConsole("admin", key, "rebound.example:9090")).isEqualTo("403");
         assertThat(statusOf("http://127.0.0.1:8080/api/v1/queues")).isEqualTo("401");
@@ -65,6 +65,8 @@ final class ContainerIT {
 
         machine.run("docker compose down; docker compose up -d --wait");
         assertThat(machine.run("docker compose exec -T n1 quorummq queue list")).contains("quorummq-bench");
+        machine.run("docker compose kill n1");
+        machine.eventually("docker compose run --rm -T client status | grep 'leader n[23]'", "/run/podman.log");
         machine.run("docker compose down -v -t 0");
     }
 

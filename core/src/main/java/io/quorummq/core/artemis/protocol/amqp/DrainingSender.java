@@ -11,6 +11,7 @@ import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
@@ -46,11 +47,7 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(25);
 
-    static final Duration SLOW_OPENING = Duration.ofSeconds(1);
-
-    /** How long after a link has opened a close may arrive that the client sent before it knew that. */
-    private static final Duration CROSSING_CLOSE_MAX = Duration.ofSeconds(5);
-
+    private final SlowOpenings openings;
     private final long requestedNanos = System.nanoTime();
     private long openedNanos = requestedNanos;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
@@ -74,8 +71,10 @@ final class DrainingSender extends ProtonServerSenderContext {
             Sender sender,
             AMQPSessionContext session,
             BiConsumer<ServerConsumer, MessageReference> refusals,
+            SlowOpenings openings,
             @Nullable SuspendingController controller) {
         super(connection, sender, session, session.getSessionSPI(), controller);
+        this.openings = openings;
         this.suspending = controller;
         this.refusals = refusals;
         this.acks = new SettledAckBatcher(connection, session.getSessionSPI());
@@ -150,11 +149,12 @@ final class DrainingSender extends ProtonServerSenderContext {
         acks.commit();
         var wasOpen = !isClosed();
         var endsSource = isByClient && !isAbandonedSubscription();
-        if (wasOpen && isByClient && !endsSource && !QpidJmsOutcomes.isQpidJms(sender)) {
+        if (wasOpen && isByClient && !endsSource && !QpidJmsOutcomes.isQpidJms(sender) && !consumesPlainQueue()) {
             sender.setCondition(new ErrorCondition(
                     AmqpError.PRECONDITION_FAILED,
-                    "the subscription was kept, because its link opened so slowly that the client may have timed out;"
-                            + " to unsubscribe, open and close the link again"));
+                    "the subscription was kept, because a link opened so slowly that the client may have timed out;"
+                            + " to unsubscribe, wait " + SlowOpenings.CROSSING_CLOSE_MAX.toSeconds()
+                            + " s, then open and close the link again"));
         }
         super.close(endsSource);
         if (wasOpen && endsSource && suspending != null) {
@@ -162,10 +162,16 @@ final class DrainingSender extends ProtonServerSenderContext {
         }
     }
 
+    private boolean consumesPlainQueue() {
+        var consumer = getBrokerConsumer();
+        return consumer != null && consumer.getQueue().getRoutingType() == RoutingType.ANYCAST;
+    }
+
     @Override
     public void start() throws ActiveMQAMQPException {
         super.start();
         openedNanos = System.nanoTime();
+        openings.record(requestedNanos, openedNanos);
     }
 
     /**
@@ -174,9 +180,7 @@ final class DrainingSender extends ProtonServerSenderContext {
      * a close that closely follows a slow opening.
      */
     private boolean isAbandonedSubscription() {
-        var mayHaveTimedOut = openedNanos - requestedNanos >= SLOW_OPENING.toNanos()
-                && System.nanoTime() - openedNanos < CROSSING_CLOSE_MAX.toNanos();
-        return (mayHaveTimedOut || QpidJmsOutcomes.isQpidJms(sender))
+        return (openings.mayHaveDelayed(openedNanos) || QpidJmsOutcomes.isQpidJms(sender))
                 && sender.getRemoteSource() instanceof Source source
                 && LinkSelectorRewriter.isSubscription(source);
     }

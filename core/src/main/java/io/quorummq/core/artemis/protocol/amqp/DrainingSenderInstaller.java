@@ -37,6 +37,7 @@ final class DrainingSenderInstaller implements EventHandler {
     private final RemotingConnection client;
     private final RemoteEngine remote;
     private final BlockingSteps steps;
+    private final SlowOpenings openings = new SlowOpenings();
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
 
@@ -70,7 +71,7 @@ final class DrainingSenderInstaller implements EventHandler {
     private Runnable inTwoSteps(Sender sender, RemoteNames others) throws Exception {
         var session = connection.getSessionExtension(sender.getSession());
         var controller = new SuspendingController(session, sender, steps, others);
-        var link = new DrainingSender(connection, sender, session, refusals, controller);
+        var link = new DrainingSender(connection, sender, session, refusals, openings, controller);
         RunnableEx prepare = () -> {
             sender.setSource(sender.getRemoteSource());
             sender.setTarget(sender.getRemoteTarget());
@@ -106,7 +107,8 @@ final class DrainingSenderInstaller implements EventHandler {
                 return;
             }
             LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI(), Optional.empty());
-            opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals, null));
+            opened.addSender(
+                    sender, (session, link) -> new DrainingSender(connection, link, session, refusals, openings, null));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

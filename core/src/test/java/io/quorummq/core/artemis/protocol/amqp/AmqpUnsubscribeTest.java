@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsOperationTimedOutException;
 import org.apache.qpid.protonj2.client.DurabilityMode;
 import org.apache.qpid.protonj2.client.ExpiryPolicy;
+import org.apache.qpid.protonj2.client.Receiver;
 import org.apache.qpid.protonj2.client.ReceiverOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,30 +120,37 @@ final class AmqpUnsubscribeTest {
 
     @ParameterizedTest
     @EnumSource
-    void subscriptionSurvivesASlowOpeningThatAnotherClientGivesUpOn(Place place) throws Exception {
+    void subscriptionsSurviveASlowOpeningThatAnotherClientGivesUpOn(Place place) throws Exception {
         start(place);
+        var names = List.of("slow", "queued");
         try (var client = new AmqpClient(entry)) {
-            client.connection()
-                    .openReceiver(topic, durable())
-                    .openFuture()
-                    .get()
-                    .detach();
-            var original = subscriptions().get(0).getID();
-            owner.server().registerBrokerPlugin(new ActiveMQServerConsumerPlugin() {
-                @Override
-                public void beforeCreateConsumer(
-                        long id, QueueBinding queue, SimpleString filter, boolean isBrowser, boolean supportsLarge) {
-                    thaw.completeOnTimeout(null, DrainingSender.SLOW_OPENING.toMillis() * 2, TimeUnit.MILLISECONDS)
-                            .join();
-                }
-            });
+            for (var name : names) {
+                client.connection()
+                        .openReceiver(topic, durable().linkName(name))
+                        .openFuture()
+                        .get()
+                        .detach();
+            }
+            var original = subscriptions().stream().map(Queue::getID).toList();
+            delayNewConsumers();
 
-            var abandoned = client.connection().openReceiver(topic, durable().openTimeout(100));
-            assertThatThrownBy(() -> abandoned.openFuture().get()).hasMessageContaining("timed out");
-            client.connection().openSession().openFuture().get(); // The broker has now read the close.
-            client.connection().openReceiver(topic, durable()).openFuture().get();
+            var abandoned = new ArrayList<Receiver>();
+            for (var name : names) {
+                abandoned.add(client.connection()
+                        .openReceiver(topic, durable().linkName(name).openTimeout(100)));
+            }
+            for (var receiver : abandoned) {
+                assertThatThrownBy(() -> receiver.openFuture().get()).hasMessageContaining("timed out");
+            }
+            thaw.completeOnTimeout(null, SlowOpenings.SLOW.toMillis() * 2, TimeUnit.MILLISECONDS);
+            var session = client.connection().openSession().openFuture().get(); // The broker has now read the closes.
+            for (var name : names) {
+                session.openReceiver(topic, durable().linkName(name))
+                        .openFuture()
+                        .get();
+            }
 
-            assertThat(subscriptions().get(0).getID()).isEqualTo(original);
+            assertThat(subscriptions()).extracting(Queue::getID).containsExactlyInAnyOrderElementsOf(original);
         }
     }
 

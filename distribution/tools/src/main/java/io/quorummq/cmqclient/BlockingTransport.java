@@ -23,6 +23,7 @@ record BlockingTransport(
         CmqClientEndpoint endpoint, @Nullable ClientLogin login, Duration connectTimeout)
         implements CmqClientTransport {
     private static final int BUFFER_BYTES = 16 << 10;
+    private static final int TOO_MANY_REQUESTS = 429;
     private static final String COMMANDS_PATH = "/commands";
 
     @Override
@@ -83,6 +84,7 @@ record BlockingTransport(
                     new LoginRejectedException(
                             "this is not a node, or the node is older than this command and accepts only users whose name begins with AKID");
                 case HttpURLConnection.HTTP_FORBIDDEN -> new LoginRejectedException(detail(body, status));
+                case TOO_MANY_REQUESTS -> new IOException("too many failed logins. " + detail(body, status));
                 default -> new IOException(detail(body, status));
             };
         } finally {

@@ -13,9 +13,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -113,12 +113,24 @@ public final class LoginOptions {
                 + ", or specify the node's instance directory with --home DIR"));
     }
 
-    /** Works like {@link #required}, but also accepts a user who cannot sign requests, such as an external one. */
+    /** Works like {@link #required}, but for the commands that need no credential that can sign requests. */
     public ClientLogin login() {
         if (home == null && environment.containsKey(ID) && !Credential.canSign(variable(ID))) {
             return new ClientLogin(variable(ID), variable(KEY));
         }
-        return ClientLogin.of(required());
+        var signing = required();
+        var named = chosenHome().commandUser();
+        if (isFromEnvironment() || !Files.exists(named)) {
+            return ClientLogin.of(signing);
+        }
+        var user = nameIn(named);
+        var usable = usableCredentials(chosenHome().directory());
+        return ClientLogin.of(Stream.concat(
+                        usable.stream()
+                                .filter(credential -> credential.secretId().equals(user)),
+                        usable.stream().filter(Credential::hasFullAccess))
+                .findFirst()
+                .orElse(signing));
     }
 
     /**
@@ -126,16 +138,16 @@ public final class LoginOptions {
      * be used.
      */
     public Optional<Credential> find() {
-        if (home != null) {
-            return Optional.of(credentialOf(home));
-        }
-        if (environment.containsKey(ID) || environment.containsKey(KEY)) {
+        if (isFromEnvironment()) {
             return Optional.of(new Credential(variable(ID), variable(KEY)));
         }
-        var defaultHome = defaultHome();
-        return Files.exists(InstanceDirectory.at(defaultHome).credentials())
-                ? Optional.of(credentialOf(defaultHome))
+        return home != null || Files.exists(chosenHome().credentials())
+                ? Optional.of(preferablySigning(chosenHome().directory()))
                 : Optional.empty();
+    }
+
+    private boolean isFromEnvironment() {
+        return home == null && (environment.containsKey(ID) || environment.containsKey(KEY));
     }
 
     private String variable(String name) {
@@ -147,31 +159,30 @@ public final class LoginOptions {
         return value.strip();
     }
 
-    private static Credential credentialOf(Path home) {
+    private static Credential preferablySigning(Path home) {
+        var usable = usableCredentials(home);
+        return Stream.concat(usable.stream().filter(Credential::canSign), usable.stream())
+                .findFirst()
+                .orElseThrow(() -> new CredentialException(
+                        "credential file " + InstanceDirectory.at(home).credentials()
+                                + " has no credential with a readable key; set " + ID + " and " + KEY));
+    }
+
+    private static List<Credential> usableCredentials(Path home) {
         var file = InstanceDirectory.at(home).credentials();
         if (!Files.exists(file)) {
             throw new CredentialException(
                     "no instance directory at " + InstanceDirectory.at(home).directory()
                             + ": specify one with --home or " + HOME + ", or create one with 'quorummq create'");
         }
-        var usable = CredentialFile.open(file, System::nanoTime).list().stream()
+        return CredentialFile.open(file, System::nanoTime).list().stream()
                 .filter(credential -> credential.plaintextKeys().contains(credential.secretKey()))
                 .toList();
-        var named = nameIn(InstanceDirectory.at(home).commandUser());
-        return Stream.of(
-                        usable.stream()
-                                .filter(credential -> credential.secretId().equals(named)),
-                        usable.stream().filter(Credential::canSign),
-                        usable.stream())
-                .flatMap(Function.identity())
-                .findFirst()
-                .orElseThrow(() -> new CredentialException("credential file " + file
-                        + " has no credential with a readable key; set " + ID + " and " + KEY));
     }
 
     private static String nameIn(Path file) {
         try {
-            return Files.exists(file) ? Files.readString(file).strip() : "";
+            return Files.readString(file).strip();
         } catch (IOException e) {
             throw new CredentialException("failed to read the user name from " + file + ": " + e, e);
         }

@@ -29,6 +29,7 @@ final class LoginOptionsTest {
         var options = new LoginOptions(Map.of(), directory, directory);
 
         assertThat(options.login()).isEqualTo(new ClientLogin("admin", "key"));
+        assertThat(options.required().secretId()).as("for signed requests").isEqualTo("AKIDshop");
         Files.delete(home.commandUser());
         assertThat(options.login().user()).isEqualTo("AKIDshop");
     }

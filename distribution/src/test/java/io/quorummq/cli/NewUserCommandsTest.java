@@ -141,6 +141,9 @@ final class NewUserCommandsTest {
         assertThat(shell.runExpecting(1, "send small three").err()).contains("at most 2");
         assertThat(rest.count("/queues/small")).isEqualTo(2);
         assertThat(shell.runExpecting(1, "queue set small maxMessages=0").err()).contains("1 to 1000000000");
+        assertThat(shell.runExpecting(1, "queue set small retentionSeconds=36500d")
+                        .err())
+                .contains("30 to 315360000");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.quorummq.core.PluginProperties;
 import io.quorummq.core.TrialMode;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
+import io.quorummq.core.queue.AttributeRanges;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.rest.CmqBridge;
 import io.quorummq.rest.push.PushSettings;
@@ -138,7 +139,7 @@ public record RestSettings(
         var retention = QueueAttribute.RETENTION;
         return new Limits.QueueDefaults(
                 read.limit("default-retention-seconds", cmq.retentionSeconds(), (int) retention.min(), (int)
-                        retention.max()),
+                        AttributeRanges.NATIVE.max(retention)),
                 read.limit("default-message-bytes", cmq.messageBytes(), Limits.MESSAGE_BYTES_MIN, messageBytesMax));
     }
 

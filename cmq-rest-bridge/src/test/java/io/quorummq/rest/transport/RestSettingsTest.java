@@ -156,7 +156,7 @@ final class RestSettingsTest {
             port                  | x         | 'x'; allowed: 0 to 65535
             max-threads           | 1         | '1'; allowed: 8 to 1000
             idle-timeout-seconds  | 30        | 'idle-timeout-seconds' of io.quorummq.rest.CmqBridge is '30'; allowed: 40 to 3600
-            default-retention-seconds | 0     | '0'; allowed: 30 to 1296000, or none
+            default-retention-seconds | 0     | '0'; allowed: 30 to 315360000, or none
             default-message-bytes | 64K       | '64K'; allowed: 1024 to 1048576, or none
             gateway-errors        | yes       | 'yes'; allowed: true or false
             endpoints             | host      | 'host'; allowed: host:port

@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Keeps queue attributes from being stored before every node supports them. */
 public final class AttributeLevels {
+    private static final String ADVICE = "; 'quorummq cluster status' lists the nodes that need an upgrade";
+
     private AttributeLevels() {}
 
     /** Fails if an attribute or its value needs a higher feature level. */
@@ -18,7 +20,8 @@ public final class AttributeLevels {
                 default -> FeatureLevel.TOPICS;
             };
             if (!level.allows(needed)) {
-                throw unsupported(attribute.parameter(), value, "attribute");
+                throw CmqError.PARAMETERS_ERROR.because(
+                        attribute.parameter(), value, "only after all nodes support this attribute" + ADVICE);
             }
         });
         if (level.allows(FeatureLevel.NATIVE_RANGES)) {
@@ -26,20 +29,23 @@ public final class AttributeLevels {
         }
         for (var attribute : List.of(QueueAttribute.MAX_MESSAGES, QueueAttribute.RETENTION)) {
             if (!AttributeRanges.CMQ.allows(attribute, attribute.of(attributes))) {
-                throw unsupported(attribute.parameter(), attribute.of(attributes), "value");
+                throw CmqError.OUT_OF_RANGE.because(
+                        attribute.parameter(),
+                        attribute.of(attributes),
+                        untilUpgrade(attribute.min(), attribute.max()));
             }
         }
         if (attributes.deadLetterPolicy().orElse(null) instanceof DeadLetterPolicy.ByAge age
                 && !AttributeRanges.CMQ.allows(age)) {
-            throw unsupported("maxTimeToLive", age.maxTimeToLive().toSeconds(), "value");
+            throw CmqError.DEAD_LETTER_PARAMETERS.because(
+                    "maxTimeToLive",
+                    age.maxTimeToLive().toSeconds(),
+                    untilUpgrade(
+                            AttributeRanges.CMQ.deadLetterSecondsMin(), AttributeRanges.CMQ.deadLetterSecondsMax()));
         }
     }
 
-    private static RuntimeException unsupported(String parameter, long value, String what) {
-        return CmqError.PARAMETERS_ERROR.because(
-                parameter,
-                value,
-                "only after all nodes support this " + what
-                        + "; 'quorummq cluster status' lists the nodes that need an upgrade");
+    private static String untilUpgrade(long min, long max) {
+        return min + " to " + max + " until all nodes support more" + ADVICE;
     }
 }

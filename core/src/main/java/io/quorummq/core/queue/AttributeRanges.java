@@ -14,7 +14,7 @@ public enum AttributeRanges {
         return this == NATIVE && attribute == QueueAttribute.MAX_MESSAGES ? 1 : attribute.min();
     }
 
-    long max(QueueAttribute attribute) {
+    public long max(QueueAttribute attribute) {
         return this == NATIVE && attribute == QueueAttribute.RETENTION ? TEN_YEARS_SECONDS : attribute.max();
     }
 

@@ -43,7 +43,9 @@ public final class AttributePrinter {
             entry("nextDelayedTime", "next delivery"),
             entry("createTime", "created"),
             entry("lastModifyTime", "modified"),
-            entry("deadLetterTarget", "dead-letter queue"));
+            entry("deadLetterTarget", "dead-letter queue"),
+            entry("deadLetterSourceQueue", "dead letter from"),
+            entry("deadLetterReason", "dead letter reason"));
 
     private AttributePrinter() {}
 
@@ -82,6 +84,9 @@ public final class AttributePrinter {
         }
         if (!(value instanceof Number number)) {
             return value;
+        }
+        if (name.equals("filterType")) {
+            return number.intValue() == 1 ? "tags" : "routingKey";
         }
         return AttributeParser.unitsOf(name)
                 .<Object>map(units -> units.format(number.longValue()))

@@ -35,6 +35,7 @@ final class RejectionText {
             entry(CmqError.ENDPOINT_FORMAT, "invalid endpoint"),
             entry(CmqError.ENDPOINT_HAS_BLANKS, "the endpoint contains spaces"),
             entry(CmqError.REWIND_TIME, "the queue cannot be rewound to that time"),
+            entry(CmqError.REWIND_OVER_RETENTION, "the rewind window is longer than the retention or 15 days"),
             entry(CmqError.REWIND_OFF, "the queue retains no consumed messages"),
             entry(CmqError.LACKS_ROUTING_KEY, "the topic requires a routing key"),
             entry(CmqError.LACKS_BINDING_KEY, "the topic requires a binding key"),

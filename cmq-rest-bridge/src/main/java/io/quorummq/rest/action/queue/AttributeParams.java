@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** Parses queue attributes from request parameters, and formats them as response members. */
@@ -54,12 +55,10 @@ public final class AttributeParams {
                 changes = changes.without(attribute);
                 continue;
             }
-            var value = FLAGS.contains(attribute)
-                    ? params.flag(attribute.parameter())
-                    : params.integer(attribute.parameter());
+            var value = valueOf(params, attribute);
             if (value.isPresent()) {
-                var isUnchanged = value.getAsInt() == attribute.of(current);
-                changes = changes.with(attribute, value.getAsInt(), isUnchanged ? AttributeRanges.NATIVE : ranges);
+                var isUnchanged = value.getAsLong() == attribute.of(current);
+                changes = changes.with(attribute, value.getAsLong(), isUnchanged ? AttributeRanges.NATIVE : ranges);
             }
         }
         var flat = flatPolicy(params);
@@ -75,6 +74,16 @@ public final class AttributeParams {
             changes = changes.with(policy, hasSameAge(policy, current) ? AttributeRanges.NATIVE : ranges);
         }
         return changes;
+    }
+
+    /** A limit is read as 64 bits, so that the error for a huge value gives its range. */
+    private static OptionalLong valueOf(RequestParams params, QueueAttribute attribute) {
+        if (attribute.isLimit()) {
+            return params.longInteger(attribute.parameter());
+        }
+        var value =
+                FLAGS.contains(attribute) ? params.flag(attribute.parameter()) : params.integer(attribute.parameter());
+        return value.stream().asLongStream().findFirst();
     }
 
     private static boolean hasSameAge(DeadLetterPolicy policy, QueueAttributes current) {

@@ -100,7 +100,7 @@ final class ActionErrors {
             case 4460 -> ProblemType.ALREADY_EXISTS;
             case 4490, 6050 -> ProblemType.CONFLICT;
             case 6000 -> typeOfFailure(kind);
-            case 6030 -> ProblemType.NOBODY_MATCHES;
+            case 6030 -> ProblemType.NO_MATCHING_SUBSCRIPTION;
             case 6040 -> ProblemType.UNAVAILABLE;
             // Receives handle "no message" themselves. For any other action it means that the request was canceled.
             case 7000 -> ProblemType.OUTCOME_UNKNOWN;

@@ -24,7 +24,7 @@ enum ProblemType {
     ALREADY_EXISTS(409, "Name already in use"),
     LIMIT_REACHED(409, "Limit reached"),
     CONFLICT(409, "Conflict with the current state"),
-    NOBODY_MATCHES(409, "No matching subscription"),
+    NO_MATCHING_SUBSCRIPTION(409, "No matching subscription"),
     LEASE_ENDED(410, "Lease ended"),
     PRECONDITION_FAILED(412, "Precondition failed"),
     TOO_LARGE(413, "Content too large"),

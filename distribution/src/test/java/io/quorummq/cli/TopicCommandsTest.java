@@ -34,7 +34,7 @@ final class TopicCommandsTest {
             "QUORUMMQ_SECRET_KEY",
             FakeCmqServer.CREDENTIAL.secretKey());
     private static final List<String> ENVELOPE =
-            List.of("SecretId", "SignatureMethod", "Timestamp", "Nonce", "Signature");
+            List.of("SecretId", "SignatureMethod", "Timestamp", "Nonce", "Signature", "NativeRanges");
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

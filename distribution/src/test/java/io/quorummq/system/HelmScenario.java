@@ -164,7 +164,7 @@ final class HelmScenario {
                 .as("curl's exit code for a refused connection")
                 .isEqualTo(7);
         assertThat(machine.run(exec("quorummq-0", "quorummq cluster plan"))).contains("zone-a", "zone-b", "zone-c");
-        until("quorummq backup --verify /run/volumes/volume-*/*Z-quorummq-?-????????");
+        until("bin/quorummq backup --verify /run/volumes/volume-*/*Z-quorummq-?-????????");
     }
 
     private void sendsWithJms() throws Exception {

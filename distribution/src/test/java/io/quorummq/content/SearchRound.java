@@ -202,6 +202,12 @@ final class SearchRound {
                     left > 0 && Instant.now().isBefore(end); ) {
                 left -= link.reject(route.rejecting()) ? 1 : 0;
             }
+        } catch (Exception e) {
+            if (release == null) {
+                throw e;
+            }
+            // Early releases cannot encode some annotations again. The current build must still deliver those messages.
+            rejections.add("the release cannot dead-letter a message", route.toString(), e.toString());
         }
     }
 

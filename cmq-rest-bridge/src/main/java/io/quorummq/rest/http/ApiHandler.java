@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
@@ -131,34 +132,33 @@ final class ApiHandler extends Handler.Abstract {
 
     /** The login is that of the REST API, with its rules for TLS, external users and guessing. */
     private void serveCommand(Request request, Response response, Callback callback) {
-        rest.admit(
+        afterLogin(
                 request,
                 response,
-                discardingBody(request, callback),
-                login -> readBody(
-                        request,
-                        response,
-                        callback,
-                        true,
-                        (body, end) -> respond(
-                                request,
-                                () -> cmq.handleFor(login.account(), request, body),
-                                timed(request, response),
-                                end)));
+                callback,
+                login -> (body, end) -> respond(
+                        request, () -> cmq.handleFor(login.account(), request, body), timed(request, response), end));
+    }
+
+    private void serveRest(Request request, Response response, Callback callback) {
+        afterLogin(
+                request,
+                response,
+                callback,
+                login -> (body, end) -> rest.dispatch(request, login, body, timed(request, response), end));
     }
 
     /** Reads the body only after the request has been authenticated by its headers. */
-    private void serveRest(Request request, Response response, Callback callback) {
+    private void afterLogin(
+            Request request,
+            Response response,
+            Callback callback,
+            Function<RestApi.Login, BiConsumer<byte[], Callback>> serve) {
         rest.admit(
                 request,
                 response,
                 discardingBody(request, callback),
-                login -> readBody(
-                        request,
-                        response,
-                        callback,
-                        !login.account().isEmpty(),
-                        (body, end) -> rest.dispatch(request, login, body, timed(request, response), end)));
+                login -> readBody(request, response, callback, !login.account().isEmpty(), serve.apply(login)));
     }
 
     /** Returns the callback for a response that is sent before the body has been read. */

@@ -37,7 +37,7 @@ final class OrderlyStopTest {
             var queue = session.createQueue(QUEUE);
             var producer = session.createProducer(queue);
             producer.send(session.createTextMessage("first"));
-            producer.send(session.createTextMessage("fetched ahead"));
+            producer.send(session.createTextMessage("prefetched"));
             session.commit();
             var consumer = session.createConsumer(queue);
             assertThat(receivesAndCommitsOne(session, consumer)).isTrue();

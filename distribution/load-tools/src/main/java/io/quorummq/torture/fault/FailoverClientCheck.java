@@ -90,7 +90,7 @@ final class FailoverClientCheck implements AutoCloseable {
             var session = connection.createSession();
             var destination = session.createQueue(queue);
             var producer = session.createProducer(destination);
-            producer.send(session.createTextMessage("fetched ahead"));
+            producer.send(session.createTextMessage("prefetched"));
             return new Client(queue, connection, session, producer, session.createConsumer(destination));
         }
 

@@ -70,6 +70,9 @@ enum MessageState {
         HeldMessages sendAndHold(MatrixClients clients, MatrixCase cell) throws JMSException {
             var session = cell.origin().jms(clients).isolatedSession(Session.SESSION_TRANSACTED);
             MatrixClients.send(session, session.createQueue(cell.queue()), Duration.ZERO, this, cell.sent());
+            // Wait for the asynchronous sends with a request that follows them. One that arrived after the action would
+            // auto-create a deleted queue again.
+            session.createTemporaryQueue().delete();
             return () -> {
                 try {
                     session.commit();

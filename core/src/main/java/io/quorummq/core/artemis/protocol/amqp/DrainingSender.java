@@ -47,9 +47,8 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(25);
 
-    private final SlowOpenings openings;
-    private final long requestedNanos = System.nanoTime();
-    private long openedNanos = requestedNanos;
+    private final InputStalls stalls;
+    private long openedNanos = System.nanoTime();
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final @Nullable SuspendingController suspending;
     private final SettledAckBatcher acks;
@@ -71,10 +70,10 @@ final class DrainingSender extends ProtonServerSenderContext {
             Sender sender,
             AMQPSessionContext session,
             BiConsumer<ServerConsumer, MessageReference> refusals,
-            SlowOpenings openings,
+            InputStalls stalls,
             @Nullable SuspendingController controller) {
         super(connection, sender, session, session.getSessionSPI(), controller);
-        this.openings = openings;
+        this.stalls = stalls;
         this.suspending = controller;
         this.refusals = refusals;
         this.acks = new SettledAckBatcher(connection, session.getSessionSPI());
@@ -152,8 +151,8 @@ final class DrainingSender extends ProtonServerSenderContext {
         if (wasOpen && isByClient && !endsSource && !QpidJmsOutcomes.isQpidJms(sender) && !consumesPlainQueue()) {
             sender.setCondition(new ErrorCondition(
                     AmqpError.PRECONDITION_FAILED,
-                    "the subscription was kept, because a link opened so slowly that the client may have timed out;"
-                            + " to unsubscribe, wait " + SlowOpenings.CROSSING_CLOSE_MAX.toSeconds()
+                    "the subscription was kept, because the broker was so slow that the client may have timed out;"
+                            + " to unsubscribe, wait " + InputStalls.STALL_MIN.toSeconds()
                             + " s, then open and close the link again"));
         }
         super.close(endsSource);
@@ -171,16 +170,15 @@ final class DrainingSender extends ProtonServerSenderContext {
     public void start() throws ActiveMQAMQPException {
         super.start();
         openedNanos = System.nanoTime();
-        openings.record(requestedNanos, openedNanos);
     }
 
     /**
      * Closing the link of a durable subscription deletes it, but libraries also close a link whose opening has timed out.
      * Qpid JMS does so only then, because it unsubscribes with a link that has no source. For other clients, the sign is
-     * a close that closely follows a slow opening.
+     * a link that is opened and closed right after a stall.
      */
     private boolean isAbandonedSubscription() {
-        return (openings.mayHaveDelayed(openedNanos) || QpidJmsOutcomes.isQpidJms(sender))
+        return (stalls.mayHaveDelayed(openedNanos) || QpidJmsOutcomes.isQpidJms(sender))
                 && sender.getRemoteSource() instanceof Source source
                 && LinkSelectorRewriter.isSubscription(source);
     }

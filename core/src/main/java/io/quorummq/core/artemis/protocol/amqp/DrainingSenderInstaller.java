@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ParameterisedAddress;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
@@ -37,7 +38,7 @@ final class DrainingSenderInstaller implements EventHandler {
     private final RemotingConnection client;
     private final RemoteEngine remote;
     private final BlockingSteps steps;
-    private final SlowOpenings openings = new SlowOpenings();
+    private final InputStalls stalls = new InputStalls();
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
 
@@ -51,6 +52,9 @@ final class DrainingSenderInstaller implements EventHandler {
         this.remote = remote;
         this.connection = client.getAmqpConnection();
         this.refusals = refusals;
+        if (client.getTransportConnection() instanceof NettyConnection netty) {
+            netty.getChannel().pipeline().addFirst(stalls);
+        }
     }
 
     /** Attaches a link initializer, which Artemis runs instead of opening the link itself. */
@@ -71,7 +75,7 @@ final class DrainingSenderInstaller implements EventHandler {
     private Runnable inTwoSteps(Sender sender, RemoteNames others) throws Exception {
         var session = connection.getSessionExtension(sender.getSession());
         var controller = new SuspendingController(session, sender, steps, others);
-        var link = new DrainingSender(connection, sender, session, refusals, openings, controller);
+        var link = new DrainingSender(connection, sender, session, refusals, stalls, controller);
         RunnableEx prepare = () -> {
             sender.setSource(sender.getRemoteSource());
             sender.setTarget(sender.getRemoteTarget());
@@ -108,7 +112,7 @@ final class DrainingSenderInstaller implements EventHandler {
             }
             LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI(), Optional.empty());
             opened.addSender(
-                    sender, (session, link) -> new DrainingSender(connection, link, session, refusals, openings, null));
+                    sender, (session, link) -> new DrainingSender(connection, link, session, refusals, stalls, null));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

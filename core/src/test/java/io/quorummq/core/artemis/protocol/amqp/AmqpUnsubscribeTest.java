@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.core.artemis.engine.AmqpClient;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.QueueBinding;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsOperationTimedOutException;
 import org.apache.qpid.protonj2.client.DurabilityMode;
@@ -25,6 +27,7 @@ import org.apache.qpid.protonj2.client.ExpiryPolicy;
 import org.apache.qpid.protonj2.client.Receiver;
 import org.apache.qpid.protonj2.client.ReceiverOptions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -142,7 +145,7 @@ final class AmqpUnsubscribeTest {
             for (var receiver : abandoned) {
                 assertThatThrownBy(() -> receiver.openFuture().get()).hasMessageContaining("timed out");
             }
-            thaw.completeOnTimeout(null, SlowOpenings.SLOW.toMillis() * 2, TimeUnit.MILLISECONDS);
+            thaw.completeOnTimeout(null, InputStalls.STALL_MIN.toMillis() * 2, TimeUnit.MILLISECONDS);
             var session = client.connection().openSession().openFuture().get(); // The broker has now read the closes.
             for (var name : names) {
                 session.openReceiver(topic, durable().linkName(name))
@@ -152,6 +155,71 @@ final class AmqpUnsubscribeTest {
 
             assertThat(subscriptions()).extracting(Queue::getID).containsExactlyInAnyOrderElementsOf(original);
         }
+    }
+
+    /** A reason other than the opening itself for which the broker does not read a connection. */
+    enum Stall {
+        BUSY_THREAD,
+        FLOW_CONTROL
+    }
+
+    /** Makes the broker stop reading its only connection until the thaw. */
+    private void stall(Stall stall) throws Exception {
+        var connection = entry.server().getRemotingService().getConnections().stream()
+                .filter(ActiveMQProtonRemotingConnection.class::isInstance)
+                .map(amqp -> ((ActiveMQProtonRemotingConnection) amqp).getAmqpConnection())
+                .findAny()
+                .orElseThrow();
+        var begun = new CompletableFuture<Void>();
+        connection.runLater(() -> {
+            begun.complete(null);
+            if (stall == Stall.BUSY_THREAD) {
+                thaw.join();
+            } else {
+                connection.disableAutoRead();
+                BackgroundTasks.whenDone(thaw, (done, failure) -> connection.runLater(connection::enableAutoRead));
+            }
+        });
+        begun.get();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void subscriptionSurvivesAnOpeningThatTimesOutBeforeTheBrokerReadsIt(Stall stall) throws Exception {
+        start(Place.ONLY_SHARD);
+        try (var client = new AmqpClient(entry)) {
+            var first = client.connection().openReceiver(topic, durable());
+            first.openFuture().get().detach();
+            var original = subscriptions().get(0).getID();
+
+            stall(stall);
+            var abandoned = client.connection().openReceiver(topic, durable().openTimeout(100));
+            assertThatThrownBy(() -> abandoned.openFuture().get()).hasMessageContaining("timed out");
+            thaw.completeOnTimeout(null, InputStalls.STALL_MIN.toMillis() * 2, TimeUnit.MILLISECONDS);
+            client.connection().openSession().openFuture().get(); // The broker has now read the close.
+
+            assertThat(subscriptions()).extracting(Queue::getID).containsExactly(original);
+            unsubscribe(client, Duration.ofMillis(10));
+        }
+    }
+
+    @Test
+    void idleConnectionIsNotTakenForAStalledOne() throws Exception {
+        start(Place.ONLY_SHARD);
+        try (var client = new AmqpClient(entry)) {
+            client.connection().openFuture().get();
+            unsubscribe(client, InputStalls.STALL_MIN.multipliedBy(2));
+        }
+    }
+
+    /** Opens and closes the link after a pause, and repeats that if a busy machine has made the broker keep it. */
+    private void unsubscribe(AmqpClient client, Duration pause) {
+        await().atMost(PATIENCE).pollInterval(pause).until(() -> {
+            try (var session = client.connection().openSession()) {
+                session.openReceiver(topic, durable()).openFuture().get().close();
+            }
+            return subscriptions().isEmpty();
+        });
     }
 
     @ParameterizedTest
@@ -166,16 +234,7 @@ final class AmqpUnsubscribeTest {
                     .detach();
             assertThat(subscriptions()).hasSize(1);
 
-            // A busy machine can make an opening slow, after which the client is told to try again.
-            await().atMost(PATIENCE).until(() -> {
-                client.connection()
-                        .openReceiver(topic, durable())
-                        .openFuture()
-                        .get()
-                        .close();
-                client.connection().openSession().openFuture().get();
-                return subscriptions().isEmpty();
-            });
+            unsubscribe(client, Duration.ofMillis(10));
         }
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -11,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers when the broker last left a connection unread for so long that its client may have timed out. The cause can
- * be a slow request of this connection or of another one on its thread, flow control, or a pause of the whole process.
- * Only the connection's network thread uses an instance.
+ * Remembers when the broker last did not catch up with a connection for so long that its client may have timed out. The
+ * cause can be a slow request of this connection or of another one on its thread, a backlog, flow control, or a pause of
+ * the whole process. Only the connection's network thread uses an instance.
  */
 final class InputStalls extends ChannelInboundHandlerAdapter {
     static final Duration STALL_MIN = Duration.ofSeconds(1);
@@ -25,9 +26,12 @@ final class InputStalls extends ChannelInboundHandlerAdapter {
     private static final ThreadLocal<Set<InputStalls>> OF_THREAD = new ThreadLocal<>();
 
     private @Nullable Channel channel;
-    private long readingNanos = System.nanoTime();
+    private long caughtUpNanos = System.nanoTime();
     private long beganNanos;
-    private long endedNanos = readingNanos - CROSSING_CLOSE_MAX.toNanos();
+    private long endedNanos = caughtUpNanos - CROSSING_CLOSE_MAX.toNanos();
+
+    /** Whether the last read since the previous probe filled its buffer, so that more input is probably waiting. */
+    private boolean isBehind;
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -47,21 +51,28 @@ final class InputStalls extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object data) {
-        readingNanos = recordStall();
+        var now = recordStall();
+        isBehind = data instanceof ByteBuf buffer && !buffer.isWritable();
+        if (!isBehind) {
+            caughtUpNanos = now;
+        }
         context.fireChannelRead(data);
     }
 
     private void probe() {
         if (channel != null && channel.config().isAutoRead()) {
-            readingNanos = recordStall();
+            if (!isBehind) {
+                caughtUpNanos = recordStall();
+            }
+            isBehind = false;
         }
     }
 
     /** Records a stall that lasts until now, if there is one, and returns the time. Stalls in close succession are one. */
     private long recordStall() {
         var now = System.nanoTime();
-        if (now - readingNanos >= STALL_MIN.toNanos()) {
-            beganNanos = readingNanos - endedNanos < CROSSING_CLOSE_MAX.toNanos() ? beganNanos : readingNanos;
+        if (now - caughtUpNanos >= STALL_MIN.toNanos()) {
+            beganNanos = caughtUpNanos - endedNanos < CROSSING_CLOSE_MAX.toNanos() ? beganNanos : caughtUpNanos;
             endedNanos = now;
         }
         return now;

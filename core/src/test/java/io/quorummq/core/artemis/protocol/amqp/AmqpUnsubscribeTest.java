@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.engine.AmqpClient;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -18,14 +19,19 @@ import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.QueueBinding;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsOperationTimedOutException;
+import org.apache.qpid.protonj2.client.DeliveryMode;
 import org.apache.qpid.protonj2.client.DurabilityMode;
 import org.apache.qpid.protonj2.client.ExpiryPolicy;
+import org.apache.qpid.protonj2.client.Message;
 import org.apache.qpid.protonj2.client.Receiver;
 import org.apache.qpid.protonj2.client.ReceiverOptions;
+import org.apache.qpid.protonj2.client.SenderOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,13 +169,17 @@ final class AmqpUnsubscribeTest {
         FLOW_CONTROL
     }
 
-    /** Makes the broker stop reading its only connection until the thaw. */
-    private void stall(Stall stall) throws Exception {
-        var connection = entry.server().getRemotingService().getConnections().stream()
+    private ActiveMQProtonRemotingConnection onlyConnection() {
+        return entry.server().getRemotingService().getConnections().stream()
                 .filter(ActiveMQProtonRemotingConnection.class::isInstance)
-                .map(amqp -> ((ActiveMQProtonRemotingConnection) amqp).getAmqpConnection())
+                .map(ActiveMQProtonRemotingConnection.class::cast)
                 .findAny()
                 .orElseThrow();
+    }
+
+    /** Makes the broker stop reading its only connection until the thaw. */
+    private void stall(Stall stall) throws Exception {
+        var connection = onlyConnection().getAmqpConnection();
         var begun = new CompletableFuture<Void>();
         connection.runLater(() -> {
             begun.complete(null);
@@ -196,6 +206,43 @@ final class AmqpUnsubscribeTest {
             var abandoned = client.connection().openReceiver(topic, durable().openTimeout(100));
             assertThatThrownBy(() -> abandoned.openFuture().get()).hasMessageContaining("timed out");
             thaw.completeOnTimeout(null, InputStalls.STALL_MIN.toMillis() * 2, TimeUnit.MILLISECONDS);
+            client.connection().openSession().openFuture().get(); // The broker has now read the close.
+
+            assertThat(subscriptions()).extracting(Queue::getID).containsExactly(original);
+            unsubscribe(client, Duration.ofMillis(10));
+        }
+    }
+
+    @Test
+    void subscriptionSurvivesAnOpeningThatTimesOutBehindThrottledSends() throws Exception {
+        start(Place.ONLY_SHARD);
+        try (var client = new AmqpClient(entry)) {
+            client.connection()
+                    .openReceiver(topic, durable())
+                    .openFuture()
+                    .get()
+                    .detach();
+            var original = subscriptions().get(0).getID();
+            var sender =
+                    client.connection().openSender(topic, new SenderOptions().deliveryMode(DeliveryMode.AT_MOST_ONCE));
+            sender.openFuture().get();
+
+            // As under the memory alarm, each message makes the broker pause between two reads.
+            entry.server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
+                @Override
+                public void beforeMessageRoute(
+                        org.apache.activemq.artemis.api.core.Message message,
+                        RoutingContext context,
+                        boolean isDirect,
+                        boolean rejectsDuplicates) {
+                    IncomingFlowControl.throttle(onlyConnection());
+                }
+            });
+            for (var sent = 0; sent < 200; sent++) {
+                sender.send(Message.create(new byte[16 << 10]));
+            }
+            var abandoned = client.connection().openReceiver(topic, durable().openTimeout(100));
+            assertThatThrownBy(() -> abandoned.openFuture().get()).hasMessageContaining("timed out");
             client.connection().openSession().openFuture().get(); // The broker has now read the close.
 
             assertThat(subscriptions()).extracting(Queue::getID).containsExactly(original);

@@ -47,6 +47,7 @@ final class SearchRound {
     private final long seed;
     private final int round;
     private final @Nullable ReleaseFixtures release;
+    private final boolean isEarly;
     private final List<Wire> senders;
     private final List<List<Specimen>> batches = new ArrayList<>();
     private final Map<Route, Set<Integer>> confirmed = new LinkedHashMap<>();
@@ -62,7 +63,7 @@ final class SearchRound {
         this.seed = seed;
         this.round = round;
         this.release = release;
-        var isEarly = release != null && release.compareTo(ReleaseFixtures.V0_3_0) < 0;
+        isEarly = release != null && release.compareTo(ReleaseFixtures.V0_3_0) < 0;
         senders = List.copyOf(EnumSet.range(
                 Wire.AMQP, release == ReleaseFixtures.V0_1_0 ? Wire.CORE : isEarly ? Wire.OPENWIRE : Wire.MQTT));
         var possible = EnumSet.range(Step.PAGE, isEarly ? Step.DEAD_LETTER : Step.OUTBOX);
@@ -203,7 +204,7 @@ final class SearchRound {
                 left -= link.reject(route.rejecting()) ? 1 : 0;
             }
         } catch (Exception e) {
-            if (release == null) {
+            if (!isEarly) {
                 throw e;
             }
             // Early releases cannot encode some annotations again. The current build must still deliver those messages.

@@ -132,7 +132,9 @@ final class Expectation {
 
     /** Fails unless the manual gives a reason for the rejection. */
     void rejected(List<Outgoing> sent, RejectedException rejection) {
+        // The producer's shard reports a missing queue of another shard only if that one responds in time.
         var hasReason = scenario.has(FULL_QUEUE)
+                || (scenario.has(MISSING_TARGET) && scenario.links().isEmpty())
                 || sent.stream()
                         .anyMatch(message -> mayBeOversize(message)
                                 || fateOfSend(message) == Fate.REJECTED

@@ -8,7 +8,9 @@ import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
 import com.arjuna.ats.jta.TransactionManager;
 import com.arjuna.ats.jta.UserTransaction;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
+import javax.transaction.xa.XAResource;
 import org.jboss.narayana.jta.jms.ConnectionFactoryProxy;
+import org.jboss.narayana.jta.jms.ConnectionManager;
 import org.jboss.narayana.jta.jms.JmsXAResourceRecoveryHelper;
 import org.jboss.narayana.jta.jms.TransactionHelperImpl;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -40,8 +42,16 @@ public class NarayanaConfiguration {
     XAConnectionFactoryWrapper xaConnectionFactoryWrapper() {
         return connections -> {
             RecoveryManager.manager();
+            var recovery = new ConnectionManager(connections, null, null);
             XARecoveryModule.getRegisteredXARecoveryModule()
-                    .addXAResourceRecoveryHelper(new JmsXAResourceRecoveryHelper(connections));
+                    .addXAResourceRecoveryHelper(new JmsXAResourceRecoveryHelper(recovery) {
+                        // Narayana disconnects only after a successful scan, and would keep a failed connection forever.
+                        @Override
+                        public XAResource[] getXAResources() {
+                            recovery.disconnect();
+                            return super.getXAResources();
+                        }
+                    });
             return new ConnectionFactoryProxy(
                     connections, new TransactionHelperImpl(TransactionManager.transactionManager()));
         };

@@ -55,11 +55,12 @@ final class ScheduledMessageManagementTest {
 
             manage(clients, "later", "deliverScheduledMessages", "n = 2");
             assertThat(consumer.receive(PATIENCE).getIntProperty("n")).isEqualTo(2);
-            assertThat(control.getScheduledCount()).isEqualTo(3);
+            // A commit adds a message to the queue before it updates the count of its bucket.
+            await().until(() -> control.getScheduledCount() == 3);
 
             manage(clients, "later", "deliverScheduledMessage", control.listScheduledMessages()[0].get("messageID"));
             assertThat(consumer.receive(PATIENCE)).isNotNull();
-            assertThat(control.getScheduledCount()).isEqualTo(2);
+            await().until(() -> control.getScheduledCount() == 2);
 
             manage(clients, "later", "deliverScheduledMessages", "");
             assertThat(consumer.receive(PATIENCE).getBody(String.class)).hasSize(size);

@@ -14,12 +14,12 @@
     <dependency>
       <groupId>io.quorummq</groupId>
       <artifactId>jms-adapter</artifactId>
-      <version>0.5.0-SNAPSHOT</version>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.quorummq</groupId>
       <artifactId>quorummq-plugin-api</artifactId>
-      <version>0.5.0-SNAPSHOT</version>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 

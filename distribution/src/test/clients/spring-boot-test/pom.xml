@@ -28,7 +28,7 @@
     <dependency>
       <groupId>io.quorummq</groupId>
       <artifactId>junit</artifactId>
-      <version>0.5.0-SNAPSHOT</version>
+      <version>0.6.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

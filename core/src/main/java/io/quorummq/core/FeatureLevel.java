@@ -116,6 +116,15 @@ public interface FeatureLevel {
     /** The level at which a queue's attributes may be outside CMQ's ranges. */
     int NATIVE_RANGES = 6;
 
+    /** The level at which full access and read-only access are stored as roles. */
+    int NAMED_ACCESS = 7;
+
+    /** The level at which a key that never signs is stored as a verifier. */
+    int KEY_VERIFIERS = 7;
+
+    /** The level at which a subscription records its owner. */
+    int SUBSCRIPTION_OWNERS = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

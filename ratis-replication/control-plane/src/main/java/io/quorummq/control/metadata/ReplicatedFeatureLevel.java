@@ -16,7 +16,7 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
      * The highest level that this version supports. Increment it whenever a version writes data that the previous
      * version cannot read. A downgrade remains possible as long as no such data is written.
      */
-    public static final int OWN = AMQP_DESCRIPTORS;
+    public static final int OWN = NAMED_ACCESS;
 
     private final ClusterFiles files;
     private final int able;

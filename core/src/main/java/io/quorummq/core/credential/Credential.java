@@ -35,6 +35,12 @@ public record Credential(
     /** The role that has all permissions, regardless of {@code <security-settings>}. */
     public static final String ADMINISTRATOR = "quorummq-admin";
 
+    /** The role that has all permissions on queues, topics and messages, but does not manage users or the configuration. */
+    public static final String FULL_ACCESS = "quorummq-full-access";
+
+    /** The role that sees everything except message bodies and secrets, and changes nothing. */
+    public static final String VIEWER = "quorummq-viewer";
+
     private static final String SIGNING_PREFIX = "AKID";
     private static final String GENERATED = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private static final int GENERATED_CHARACTERS = 32;

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * AMQP 1.0, and begin with {@code jms.}, {@code amqp.}, {@code transport.} or {@code failover.}. The secretId is the
  * user name and the secretKey is the password.
  *
- * <p>With the adapter's own option {@code idempotentSends=true}, a send that is repeated automatically after a lost
- * connection is stored once. Each call of {@code send} still stores a message.
+ * <p>A send that is repeated automatically after a lost connection is stored once, unless the adapter's own option
+ * {@code idempotentSends} is {@code false}. Each call of {@code send} still stores a message.
  *
  * <p>A new connection does not connect until it is first used, because its client id may be set until then; with
  * {@code jms.awaitClientID=false} the factory connects immediately. The initial connection fails after thirty rounds of

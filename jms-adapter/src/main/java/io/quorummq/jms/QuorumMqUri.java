@@ -65,7 +65,7 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
     }
 
     boolean idempotentSends() {
-        return Boolean.parseBoolean(options.get(IDEMPOTENT_SENDS));
+        return Boolean.parseBoolean(options.getOrDefault(IDEMPOTENT_SENDS, "true"));
     }
 
     /** Returns the equivalent Qpid JMS failover URI. */

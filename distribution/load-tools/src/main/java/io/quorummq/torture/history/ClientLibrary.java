@@ -9,7 +9,7 @@ public enum ClientLibrary {
     ARTEMIS("Artemis client"),
     CLASSIC("ActiveMQ Classic"),
     REST("REST"),
-    /** The JMS adapter with {@code idempotentSends=true}. */
+    /** The JMS adapter, whose sends are idempotent. */
     ADAPTER("idempotent adapter");
 
     public static final List<ClientLibrary> JMS = List.of(QPID, ARTEMIS, CLASSIC, ADAPTER);

@@ -208,7 +208,7 @@ public final class ApplicationLoad implements AutoCloseable {
             case QPID -> new JmsConnectionFactory(order.amqpUri());
             case ARTEMIS -> RandomNodes.core(order);
             case CLASSIC -> ClassicClient.at(order.openWireUri() + "&randomize=false");
-            case ADAPTER -> new QuorumMqConnectionFactory(order.adapterUri() + "?idempotentSends=true");
+            case ADAPTER -> new QuorumMqConnectionFactory(order.adapterUri());
             case REST -> throw new IllegalArgumentException("REST is not a JMS library");
         });
     }

@@ -2,6 +2,7 @@
 package io.quorummq.openwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.WarningCapture;
 import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
@@ -71,18 +72,32 @@ final class DestinationOptionsTest {
                         .asString()
                         .contains("topic://reported");
             }
-            session.createConsumer(session.createQueue("supported,undrained.>"));
             session.createConsumer(session.createTopic("ActiveMQ.Advisory.Queue"));
 
-            assertThat(log.linesWith("queue://undrained.>"))
-                    .singleElement()
-                    .asString()
-                    .contains("does not drain");
             assertThat(log.linesWith("Advisory.Queue"))
                     .singleElement()
                     .asString()
                     .contains("DestinationSource");
             assertThat(log.linesWith("://supported")).isEmpty();
+        }
+    }
+
+    @Test
+    void wildcardQueueIsRejectedUnlessItWasCreated() throws Exception {
+        try (var connection = NODE.classic("")) {
+            connection.start();
+            var session = connection.createSession();
+
+            for (var name : List.of("undrained.>", "undrained.*", "supported,undrained.>")) {
+                assertThatThrownBy(() -> session.createConsumer(session.createQueue(name)))
+                        .hasMessageContaining("list their names with commas");
+            }
+
+            var copies = session.createQueue("copied.*");
+            session.createProducer(copies).close();
+            var consumer = session.createConsumer(copies);
+            session.createProducer(session.createQueue("copied.eu")).send(session.createTextMessage("order"));
+            assertThat(consumer.receive(30_000)).isNotNull();
         }
     }
 

@@ -21,6 +21,24 @@ import org.jspecify.annotations.Nullable;
 /** The special cases of OpenWire. They use reflection, because this module does not depend on the OpenWire classes. */
 record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingConnection connection)
         implements ProtocolRules {
+    /**
+     * Rejects the consumer of a wildcard queue that nobody has created. ActiveMQ Classic would drain the matching queues,
+     * whereas the new queue would get copies of their messages, which would then be processed twice.
+     */
+    @Override
+    public void beforeAutoCreate(QueueConfiguration queue) throws Exception {
+        if (queue.getRoutingType() == RoutingType.ANYCAST
+                && !queue.isFqqn()
+                && server.getConfiguration().getWildcardConfiguration().isWild(queue.getAddress())
+                && !(connection instanceof DelegatedLogin)
+                && isNamed(lastCommand(), "ConsumerInfo")
+                && !names.session().executeQueueQuery(queue.getName()).isExists()) {
+            throw missingQueueError("queue " + queue.getName()
+                    + " does not exist, and a wildcard does not consume from the queues that it matches;"
+                    + " list their names with commas, or create this queue to get copies of their messages");
+        }
+    }
+
     /** Only this request has the routing type and the filter with which a consumer's queue is to be created. */
     @Override
     public void onRemoteAutoCreate(QueueConfiguration queue) throws Exception {

@@ -48,6 +48,9 @@ interface ProtocolRules {
         throw notFound;
     }
 
+    /** Called first for a request to auto-create a destination, which an exception ends. */
+    default void beforeAutoCreate(QueueConfiguration queue) throws Exception {}
+
     /** Called when a destination is missing and has not been auto-created, whatever the reason. */
     default void onAutoCreateFailure() throws ReflectiveOperationException {}
 

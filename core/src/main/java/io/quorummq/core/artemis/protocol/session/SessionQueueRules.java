@@ -166,6 +166,7 @@ record SessionQueueRules(
     private AutoCreateResult createIfOwn(QueueConfiguration queue, Callable<AutoCreateResult> artemis)
             throws Exception {
         checkName(queue.getAddress());
+        shardRules.protocol().beforeAutoCreate(queue);
         var address = names.resolveAddress(queue.getAddress());
         if (shardRules.isRemoteTemporary(address.name(), queue.isTemporary())
                 || (!queue.isTemporary() && (address instanceof Remote || shardRules.isForwarded(address)))) {

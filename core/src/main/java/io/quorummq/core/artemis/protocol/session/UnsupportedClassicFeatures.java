@@ -60,8 +60,6 @@ public final class UnsupportedClassicFeatures {
         var name = String.valueOf(call(destination, "getPhysicalName"));
         var isQueue = (boolean) call(destination, "isQueue");
         return switch (feature) {
-            case WILDCARD_QUEUE ->
-                isQueue && (name.contains(">") || name.contains("*")) && !name.contains(".VirtualTopic.");
             case ADVISORY ->
                 !isQueue
                         && name.startsWith(OpenWire.ADVISORY_PREFIX)
@@ -72,9 +70,6 @@ public final class UnsupportedClassicFeatures {
     }
 
     private enum Feature {
-        WILDCARD_QUEUE(
-                "Unless it belongs to a virtual topic, a wildcard queue gets copies of new messages, and does not drain the queues that it matches."
-                        + " To consume from them, list their names with commas."),
         ADVISORY("This advisory topic is silent or incomplete, and DestinationSource lists no existing destinations."
                 + " Use the REST API instead."),
         RETROACTIVE("consumer.retroactive is ignored. The address setting retroactive-message-count applies instead."),

@@ -72,6 +72,14 @@ final class LauncherTest {
     }
 
     @Test
+    void installationWithTwoVersionsDoesNotRun() throws Exception {
+        write("my app/lib/distribution-1.jar", "");
+        write("my app/lib/distribution-2.jar", "");
+
+        assertThat(launchExpecting(2, "run")).contains("both distribution-1.jar and distribution-2.jar");
+    }
+
+    @Test
     void newArchiveReplacesArchiveOfOlderJars() throws Exception {
         var outdated = write("my app/lib/classes-17.0.1-1.jsa", "of other jars");
         var ofAnotherJava = write("my app/lib/classes-21.0.1-1.jsa", "in use perhaps");

@@ -43,7 +43,8 @@ final class IdempotentSendsTest {
 
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 1"})
-    void sendWhoseConfirmationIsLostIsStoredOnceUnlessThatIsTurnedOff(boolean idempotent, int repeats) throws Exception {
+    void sendWhoseConfirmationIsLostIsStoredOnceUnlessThatIsTurnedOff(boolean idempotent, int repeats)
+            throws Exception {
         try (var proxy = new CuttingProxy(broker.port());
                 var sender = factory(proxy.port(), idempotent).createContext()) {
             var producer = sender.createProducer().setDisableMessageID(true).send(ORDERS, "first");
@@ -154,7 +155,9 @@ final class IdempotentSendsTest {
 
     private static QuorumMqConnectionFactory factory(int port, boolean idempotent) {
         return new QuorumMqConnectionFactory(
-                "quorummq://127.0.0.1:" + port + PATIENT + (idempotent ? "" : "&idempotentSends=false"), "AKIDme", "my-key");
+                "quorummq://127.0.0.1:" + port + PATIENT + (idempotent ? "" : "&idempotentSends=false"),
+                "AKIDme",
+                "my-key");
     }
 
     private List<Message> drain() throws Exception {

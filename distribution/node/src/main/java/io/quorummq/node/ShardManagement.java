@@ -13,6 +13,7 @@ import io.quorummq.control.replica.ReplicaContext;
 import io.quorummq.control.split.SplitCommandHandler;
 import io.quorummq.control.split.automatic.AutoSplitCoordinator;
 import io.quorummq.core.artemis.QueuePlugin;
+import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.replication.consensus.GroupMember;
@@ -36,7 +37,14 @@ record ShardManagement(
         var settings = node.settings();
         var checkedPort = node.newPeerPort();
         checkedPort.services().add(new IdentityService(() -> first.member().map(GroupMember::id)));
-        var newShardCheck = new NewShardCheck(shards, checkedPort::listen, peers, node.budget(), node.scheduler());
+        var newShardCheck = new NewShardCheck(
+                shards,
+                checkedPort::listen,
+                peers,
+                node.budget(),
+                DataShardSettings.obstacleToNewShard(node.configuration().artemis())
+                        .orElse(null),
+                node.scheduler());
         var firstElection = new FirstElection(shards, peers, node.scheduler());
         var context =
                 new ReplicaContext(node.data(), shared.identity(), layout, shared.splits(), peers, node.scheduler());

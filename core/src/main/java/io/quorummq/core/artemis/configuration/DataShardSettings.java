@@ -4,9 +4,12 @@ package io.quorummq.core.artemis.configuration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.config.amqpBrokerConnectivity.AMQPMirrorBrokerConnectionElement;
 import org.apache.activemq.artemis.core.remoting.impl.invm.InVMAcceptorFactory;
 
 /**
@@ -31,6 +34,38 @@ public final class DataShardSettings {
                 .filter(DataShardSettings::isInVm)
                 .findAny()
                 .map(acceptor -> "the in-VM acceptor " + acceptor.getName());
+    }
+
+    /** Returns why the cluster cannot get another shard, if it has a mirror, which would not copy that shard. */
+    public static Optional<String> obstacleToNewShard(Configuration artemis) {
+        return mirrorsIn(artemis)
+                .findAny()
+                .map(mirror -> "broker.xml configures a mirror, which would not copy the new shard;"
+                        + " remove it first, and use a standby site instead");
+    }
+
+    /** Returns the error for a mirror of all addresses in a cluster with several shards, of which it copies only one. */
+    public static Optional<String> incompleteMirror(Configuration artemis, int shardCount) {
+        return mirrorsIn(artemis)
+                .filter(mirror -> shardCount > 1 && !listsAddresses(mirror))
+                .findAny()
+                .map(mirror -> "broker.xml configures a mirror of all addresses, but it would copy only the first of "
+                        + shardCount + " shards; use a standby site instead, or list addresses of shard 0 in its"
+                        + " address-filter");
+    }
+
+    private static Stream<AMQPMirrorBrokerConnectionElement> mirrorsIn(Configuration artemis) {
+        return artemis.getAMQPConnection().stream()
+                .flatMap(connection -> Stream.ofNullable(connection.getConnectionElements()))
+                .flatMap(List::stream)
+                .filter(AMQPMirrorBrokerConnectionElement.class::isInstance)
+                .map(AMQPMirrorBrokerConnectionElement.class::cast);
+    }
+
+    private static boolean listsAddresses(AMQPMirrorBrokerConnectionElement mirror) {
+        return Stream.ofNullable(mirror.getAddressFilter())
+                .flatMap(filter -> Stream.of(filter.split(",")))
+                .anyMatch(prefix -> !prefix.isEmpty() && !prefix.startsWith("!"));
     }
 
     private static boolean isInVm(TransportConfiguration acceptor) {

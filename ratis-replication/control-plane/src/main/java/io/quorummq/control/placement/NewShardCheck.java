@@ -55,6 +55,7 @@ public final class NewShardCheck implements NodeService {
     private final Port port;
     private final PeerClient peers;
     private final MemoryBudget budget;
+    private final @Nullable String obstacle;
     private final Scheduler scheduler;
     private @Nullable Listener listener;
 
@@ -68,7 +69,19 @@ public final class NewShardCheck implements NodeService {
         Closeable listen(NodeAddress address) throws IOException;
     }
 
-    public NewShardCheck(Shards shards, Port port, PeerClient peers, MemoryBudget budget, Scheduler scheduler) {
+    /**
+     * Creates the check.
+     *
+     * @param obstacle why this node's configuration allows no further shard, or null if it does
+     */
+    public NewShardCheck(
+            Shards shards,
+            Port port,
+            PeerClient peers,
+            MemoryBudget budget,
+            @Nullable String obstacle,
+            Scheduler scheduler) {
+        this.obstacle = obstacle;
         this.budget = budget;
         this.scheduler = scheduler;
         this.shards = shards;
@@ -114,9 +127,9 @@ public final class NewShardCheck implements NodeService {
     }
 
     private synchronized Empty listen(int shard) throws PeerRejectedException {
-        var shortage = heapShortage(budget, shards.replicaCount() + 1);
-        if (shortage.isPresent()) {
-            throw new PeerRejectedException(shortage.get());
+        var rejection = Optional.ofNullable(obstacle).or(() -> heapShortage(budget, shards.replicaCount() + 1));
+        if (rejection.isPresent()) {
+            throw new PeerRejectedException(rejection.get());
         }
         close();
         try {

@@ -122,7 +122,7 @@ final class SimulatedProcess {
                 () -> dataReplicas().update(),
                 scheduler);
         var newShardCheck =
-                new NewShardCheck(shards, address -> () -> {}, peers, new MemoryBudget(1L << 30), scheduler);
+                new NewShardCheck(shards, address -> () -> {}, peers, new MemoryBudget(1L << 30), null, scheduler);
         var firstElection = new FirstElection(shards, peers, scheduler);
         dataReplicas = new DataReplicas(
                 new ReplicaContext(data, node, layout, splits, peers, scheduler),

@@ -76,7 +76,7 @@ backup:
   existingClaim: ""
   size: 400Gi
   className: ""
-  # The name of a backup on that claim, from which a new cluster is restored.
+  # The name of a backup on that claim, from which a new cluster is restored. It is paused until 'quorummq cluster resume'.
   restoreFrom: ""
 
 monitoring:

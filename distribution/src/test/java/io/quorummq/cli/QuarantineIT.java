@@ -96,6 +96,7 @@ final class QuarantineIT {
                         .allSatisfy(node -> assertThat(restored.commandOn(node, "restore", backup))
                                 .returns(0, InProcessCommand::exitCode));
                 restored.start(NODES);
+                restored.command("cluster", "resume");
                 assertIntact(restored);
                 retryAndDiscardSurviveAFailover(restored);
             }

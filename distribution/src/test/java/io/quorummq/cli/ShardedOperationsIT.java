@@ -124,6 +124,7 @@ final class ShardedOperationsIT {
             }
 
             restored.start("n1", "n2", "n3");
+            restored.command("cluster", "resume");
 
             for (var user : USERS) {
                 assertThat(receive(restored, user)).isEqualTo("order of " + user.secretId());

@@ -152,6 +152,8 @@ final class ModelCluster implements AutoCloseable {
         }
         FileTrees.delete(backup);
         startAll();
+        run("cluster", "resume");
+        awaitServing();
     }
 
     /** Moves a zone to a new shard, unless the tenant stays on one or the split would reorder waiting messages. */

@@ -54,6 +54,7 @@ final class ForwardingBackupTest {
         try (var restored = create(directory.resolve("restored"))) {
             assertThat(restored.commandOn("n1", "restore", backup).exitCode()).isZero();
             restored.start("n1");
+            restored.command("cluster", "resume");
             try (var producer = restored.amqp("n1", OPERATOR);
                     var connection = restored.amqp("n1", new Credential("AKIDorders", "key"))) {
                 send(producer, "last");

@@ -145,6 +145,9 @@ final class ShardSplitTest {
                 status.set(200);
                 endpoint.posts.clear();
                 restored.start("n1");
+                assertThat(restored.status().warnings()).anyMatch(warning -> warning.contains("cluster resume"));
+                assertThat(endpoint.posts).isEmpty();
+                restored.command("cluster", "resume");
 
                 await().atMost(PATIENCE).until(() -> !endpoint.posts.isEmpty());
                 assertThat(endpoint.posts.get(0).bytes()).asString(UTF_8).isEqualTo("pending");

@@ -41,6 +41,7 @@ final class BackupIT {
                     assertThat(node.command("restore", backup.toString())).matches(NodeCommandResult::isSuccess);
                 }
                 start(second);
+                assertThat(second.nodes().get(0).command("cluster", "resume")).matches(NodeCommandResult::isSuccess);
                 drain(second, first.access());
                 history.check().requireValid();
                 assertThat(second.nodes().get(0).command("cluster", "verify")).matches(NodeCommandResult::isSuccess);

@@ -89,6 +89,7 @@ final class DisasterRecoveryIT {
             var report = runbook.run("disaster-recovery.md", "Most nodes are lost", 0);
             runbook.run("disaster-recovery.md", "Most nodes are lost", 1);
             restored.start("n1", "n2", "n3");
+            restored.command("cluster", "resume");
 
             assertThat(BackupMetadata.read(directory.resolve("rescue"))
                             .indexes()
@@ -141,6 +142,7 @@ final class DisasterRecoveryIT {
         try (var restored = new ShardedCluster(directory.resolve(name), 1, 1)) {
             assertThat(restored.commandOn("n1", "restore", backup).output()).contains("Restored");
             restored.start("n1");
+            restored.command("cluster", "resume");
             return receiveAll(restored, cluster.access().credential());
         }
     }

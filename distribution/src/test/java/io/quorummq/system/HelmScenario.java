@@ -266,6 +266,8 @@ final class HelmScenario {
         service = "new-quorummq";
         machine.write("ca.crt", secret("new-quorummq-client-tls", "ca.crt"));
         until(rest("/queues/orders"));
+        assertThat(machine.run(exec("new-quorummq-0", "quorummq cluster resume")))
+                .contains("Resumed");
     }
 
     private void assertStoppedOneAtATime(String... pods) {

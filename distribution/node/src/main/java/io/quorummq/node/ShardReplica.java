@@ -187,9 +187,7 @@ final class ShardReplica implements ManagedReplica {
         shared.transport().connect(broker, shard.number(), files);
         broker.lastLoss(ShardHistory.lastLoss(files, shard.cluster(), featureLevel()));
         broker.currentTenants(TenantCreationTimes.expectedOn(shard.number(), files, shared.shards()));
-        if (RestorePause.appliesTo(files)) {
-            broker.pauseAfterRestore();
-        }
+        RestorePause.apply(shard.number(), files, broker);
         broker.pushTo(shared.pusher().withClock(shard.queueClock()));
         return broker;
     }

@@ -405,7 +405,7 @@ public final class ClusterCommand implements Runnable {
             name = "resume",
             mixinStandardHelpOptions = true,
             description =
-                    "Resume deliveries, pushes, bridges, expiry and retention after 'restore --until'. Clients reconnect once.")
+                    "Resume deliveries, pushes, bridges, expiry and retention after a restore. Clients reconnect once.")
     int resume(@Mixin HomeOption home) throws InterruptedException {
         try (var session = connector.open(home.home())) {
             if (!session.client().call(Call.of(AdminCommands.RESUME))) {

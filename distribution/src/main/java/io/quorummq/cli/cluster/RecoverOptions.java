@@ -34,7 +34,8 @@ final class RecoverOptions {
     @Option(
             names = "--from-backup",
             paramLabel = "DIR",
-            description = "Continue from this backup on this instance's machine, instead of the best surviving replica")
+            description =
+                    "Continue from this backup on this instance's machine, instead of the best surviving replica. The shard is paused until 'cluster resume'")
     private @Nullable Path backup;
 
     @Option(names = "--empty", description = "Continue without any of the shard's queues and messages")
@@ -82,6 +83,10 @@ final class RecoverOptions {
         }
         out.println("Recovered shard " + shard + " on " + done.node()
                 + ". It has one replica until 'quorummq cluster plan' shows no more moves.");
+        if (backup != null) {
+            out.println(
+                    "Its deliveries, pushes, bridges, expiry and retention are paused. Resume them with 'quorummq cluster resume'.");
+        }
         return 0;
     }
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
         description = "Restore a backup into a new instance. Create the instances with 'create', restore the same"
-                + " backup into each, then start them.")
+                + " backup into each, then start them. The cluster is paused until 'cluster resume'.")
 public final class RestoreCommand implements Runnable {
     private static final String LATEST = "latest";
 
@@ -46,7 +46,7 @@ public final class RestoreCommand implements Runnable {
             names = "--until",
             paramLabel = "TIME",
             description =
-                    "Restore the state at this time, with deliveries paused. DIR is then the directory of the scheduled backups and their log archive. "
+                    "Restore the state at this time. DIR is then the directory of the scheduled backups and their log archive. "
                             + PointInTime.FORMS + ", or " + LATEST)
     private @Nullable String until;
 
@@ -82,11 +82,18 @@ public final class RestoreCommand implements Runnable {
         if (until == null) {
             printRestored("backup taken at ", restorer.restoreBackup(source));
             out.println("Restore the same backup into every other node of this cluster before starting any of them.");
-            return;
+        } else {
+            restoreTime(restorer, source, time(until));
         }
+        out.println(
+                "Deliveries, pushes, bridges, expiry and retention start paused. Resume them with 'quorummq cluster resume'.");
+    }
+
+    private void restoreTime(InstanceRestorer restorer, Path source, @Nullable Instant time) {
+        var out = spec.commandLine().getOut();
         var result = restorer.restoreTime(
                 source,
-                time(until),
+                time,
                 indexes,
                 warning -> spec.commandLine().getErr().println("warning: " + Terminal.printable(warning)));
         printRestored("state at ", result.state());
@@ -95,8 +102,6 @@ public final class RestoreCommand implements Runnable {
         out.println("Add --indexes "
                 + result.indexes().stream().map(String::valueOf).collect(Collectors.joining(","))
                 + " there, so that they get the same state even if the directory changes.");
-        out.println(
-                "Deliveries, pushes, bridges, expiry and retention start paused. Resume them with 'quorummq cluster resume'.");
     }
 
     private void printRestored(String subject, BackupMetadata note) {

@@ -131,8 +131,10 @@ final class OfflineBackupTest {
 
     private ShardedCluster restore(String name, String backup) throws IOException {
         var cluster = new ShardedCluster(directory.resolve(name), 1, 1);
-        assertThat(cluster.commandOn("n1", "restore", backup).output()).contains("Not restored: etc/");
+        assertThat(cluster.commandOn("n1", "restore", backup).output())
+                .contains("Not restored: etc/", "cluster resume");
         cluster.start("n1");
+        assertThat(cluster.command("cluster", "resume")).contains("Resumed");
         return cluster;
     }
 

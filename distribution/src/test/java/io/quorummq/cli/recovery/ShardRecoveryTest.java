@@ -101,7 +101,12 @@ final class ShardRecoveryTest {
             assertThat(cluster.commandOn("n1", "shard", "recover", "1", "--from-backup", backup)
                             .output())
                     .contains("are lost", "nothing was changed");
-            cluster.command("shard", "recover", "1", "--from-backup", backup, "--yes");
+            assertThat(cluster.command("shard", "recover", "1", "--from-backup", backup, "--yes"))
+                    .contains("cluster resume");
+            try (var client = queues.client()) {
+                assertThat(Queues.receive(client, "there")).isEmpty();
+            }
+            assertThat(cluster.command("cluster", "resume")).contains("Resumed");
 
             queues.forward("there", List.of("inward"));
             assertThat(queues.drain("there", 2)).containsExactly("backed up", "inward");
@@ -130,6 +135,7 @@ final class ShardRecoveryTest {
         try (var restored = new ShardedCluster(directory.resolve("restored"), 1, 1)) {
             restored.commandOn("n1", "restore", directory.resolve("rescue").toString());
             restored.start("n1");
+            restored.command("cluster", "resume");
             var queues = new Queues(restored);
             queues.forward("there", List.of("restored"));
             assertThat(queues.drain("there", 2)).containsExactly("backed up", "restored");
@@ -154,6 +160,7 @@ final class ShardRecoveryTest {
 
             loseShard(cluster);
             cluster.command("shard", "recover", "1", "--from-backup", backup, "--yes");
+            cluster.command("cluster", "resume");
 
             assertThat(other.drain("orders", 1)).containsExactly("private");
             try (var client = namesake.client()) {

@@ -142,6 +142,7 @@ final class StandbyTest {
             try (var inspected = new ShardedCluster(directory.resolve("inspected"), 1, 1)) {
                 inspected.commandOn("n1", "restore", directory.resolve("rescue").toString());
                 inspected.start("n1");
+                inspected.command("cluster", "resume");
                 assertThat(new Queues(inspected).drain("orders", 2)).containsExactly("only on n2", "diverged");
                 assertThat(new Queues(inspected).isNextFlagged("waiting")).isTrue();
                 assertThat(inspected.status().standby()).isNull();

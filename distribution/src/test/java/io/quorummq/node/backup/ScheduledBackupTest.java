@@ -124,6 +124,7 @@ final class ScheduledBackupTest {
         assertThat(restored.commandOn("n1", "restore", backup.toString()).exitCode())
                 .isZero();
         restored.start("n1");
+        restored.command("cluster", "resume");
         try (var connection = restored.amqp("n1", ACME)) {
             var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
             var message =

@@ -3,16 +3,13 @@ package io.quorummq.replication.archive;
 
 import io.quorummq.replication.backup.BackedUpShard;
 import io.quorummq.replication.backup.BackupMetadata;
+import io.quorummq.replication.backup.PausedStart;
 import io.quorummq.replication.backup.Restore;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.Disk;
-import io.quorummq.replication.store.Entry;
-import io.quorummq.replication.store.FileName;
-import io.quorummq.replication.store.FileOperation;
 import io.quorummq.replication.store.FormatException;
 import io.quorummq.replication.store.Generation;
 import io.quorummq.replication.store.LocalDisk;
-import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.StoreSettings;
@@ -31,9 +28,6 @@ import java.util.stream.Stream;
 
 /** Restores the state of all shards at a given time, from a backup and the archives that continue it. */
 public final class PointInTimeRestore {
-    /** Exists in each shard of a restored cluster until the operator resumes its deliveries. */
-    public static final FileName PAUSED = new FileName("cluster/paused");
-
     private final UUID cluster;
     private final RestorePath path;
     private final RestoreTarget target;
@@ -91,7 +85,7 @@ public final class PointInTimeRestore {
             var generation = Generation.latestOf(restored).next();
             var states = new ArrayList<TableHash>();
             for (var shard = 0; shard < count; shard++) {
-                pause(stores.get(shard));
+                PausedStart.mark(stores.get(shard));
                 states.add(StoredBackup.beginGeneration(new LocalDisk(filesOfShard.apply(shard)), generation));
             }
             return new Result(new BackupMetadata(cluster, states, time()), restored);
@@ -131,15 +125,5 @@ public final class PointInTimeRestore {
         try (var stored = StoredBackup.open(LocalDisk.forReading(base.get()))) {
             Restore.importInto(disk, stored.manifest(), stored::read);
         }
-    }
-
-    private static void pause(Store store) {
-        var position =
-                new LogPosition(store.applied().term() + 1, store.applied().index() + 1);
-        var operations = store.table().find(PAUSED).isPresent()
-                ? List.<FileOperation>of()
-                : List.<FileOperation>of(new FileOperation.Create(store.table().nextId(), PAUSED));
-        store.apply(position, new Entry(position.term(), 1, store.clockMillis(), operations));
-        store.checkpoint().finish();
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.replication.backup;
 
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.FileName;
+import io.quorummq.replication.store.Generation;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.StoredBackup;
@@ -56,5 +57,13 @@ public record BackedUpShard(BackupFiles backup, BackupMetadata metadata, int sha
     public TableHash copyTo(Disk disk) throws IOException {
         backup.readShard(metadata, shard, stored -> Restore.importInto(disk, stored.manifest(), stored::read));
         return metadata.shards().get(shard);
+    }
+
+    /** The shard starts paused. */
+    @Override
+    public void beginGeneration(Disk disk, Generation generation) throws IOException {
+        copyTo(disk);
+        StoredBackup.verify(disk);
+        PausedStart.beginGeneration(disk, generation);
     }
 }

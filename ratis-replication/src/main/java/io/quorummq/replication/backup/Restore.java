@@ -29,7 +29,7 @@ public final class Restore {
     private Restore() {}
 
     /**
-     * Copies all shards of the backup, verifying all of it in the process.
+     * Copies all shards of the backup, verifying all of it in the process. They start paused, in a later generation.
      *
      * @param filesOfShard returns the directory in which the new node will open the store of a shard; it must be absent
      *     or empty
@@ -54,17 +54,22 @@ public final class Restore {
         var source = new BackupFiles(backup);
         var metadata = source.readComplete();
         var count = metadata.shards().size();
-        var generation = lowest.isAfter(metadata.generation()) ? lowest : metadata.generation();
-        var restored = 0;
+        var generation = lowest.isAfter(metadata.generation())
+                ? lowest
+                : metadata.generation().next();
+        var copied = 0;
+        var isWhole = false;
         try {
-            for (; restored < count; restored++) {
-                var files = filesOfShard.apply(restored);
-                source.readShard(
-                        metadata, restored, stored -> copy(files, stored.restoredManifest(generation), stored::read));
+            for (var shard = 0; shard < count; shard++) {
+                var files = filesOfShard.apply(shard);
+                source.readShard(metadata, shard, stored -> copy(files, stored.manifest(), stored::read));
+                copied++;
+                PausedStart.beginGeneration(new LocalDisk(files), generation);
             }
+            isWhole = true;
         } finally {
-            if (restored < count) {
-                IntStream.range(0, restored).mapToObj(filesOfShard).forEach(files -> Backup.delete(files, false));
+            if (!isWhole) {
+                IntStream.range(0, copied).mapToObj(filesOfShard).forEach(files -> Backup.delete(files, false));
             }
         }
         for (var shard = 0; shard < count; shard++) {

@@ -19,6 +19,7 @@ import io.quorummq.replication.state.StoreStates;
 import io.quorummq.replication.store.FileId;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.FileOperation;
+import io.quorummq.replication.store.Generation;
 import io.quorummq.replication.store.LocalDisk;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
@@ -155,7 +156,8 @@ final class BackupTest {
         assertOnlyTheOwnerCanRead(directory.resolve("restored"));
         try (var store = Store.open(new LocalDisk(directory.resolve("restored")), StoreSettings.DEFAULT)) {
             store.recover(-1);
-            assertThat(store.applied()).isEqualTo(StoredBackup.RESTORED);
+            assertThat(store.applied()).isEqualTo(Generation.FIRST.next().start());
+            assertThat(store.table().find(PausedStart.MARKER)).isPresent();
             assertNumbers(store, 100);
         }
     }

@@ -130,7 +130,7 @@ public final class EngineContext {
         return queues;
     }
 
-    /** Returns whether messages must stay where they are, because the cluster has been restored to an earlier time. */
+    /** Returns whether messages must stay where they are, because the shard has been restored. */
     public boolean isPaused() {
         return isPaused;
     }

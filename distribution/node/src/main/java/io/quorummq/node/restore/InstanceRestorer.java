@@ -51,7 +51,7 @@ public final class InstanceRestorer {
     }
 
     /**
-     * Copies and verifies an entire backup.
+     * Copies and verifies an entire backup. The cluster starts paused.
      *
      * @throws ConfigurationException if the node is running or has been started before, or the backup is incomplete
      *     or corrupt; no partial copy is left behind
@@ -76,7 +76,7 @@ public final class InstanceRestorer {
     }
 
     /**
-     * Works like {@link #restoreBackup}, but restores the state at a time, with its deliveries paused.
+     * Works like {@link #restoreBackup}, but restores the state at a time.
      *
      * @param directory the directory of the scheduled backups and the log archive
      * @param time null for the latest time that the archive reaches
@@ -120,8 +120,8 @@ public final class InstanceRestorer {
             for (var shard = 1; shard < metadata.shards().size(); shard++) {
                 ReplicaMarker.markRestored(home.data(), shard, generation);
             }
-            // Nodes that an earlier version has restored into another generation must not form a cluster with this one.
-            identity.markRestored(metadata.hash() + "-" + generation);
+            // An earlier version restores the same backup to another state, and its nodes must not join this one.
+            identity.markRestored(metadata.hash() + "-" + generation + "-paused");
         } catch (ConfigurationException e) {
             deleteFiles();
             throw e;

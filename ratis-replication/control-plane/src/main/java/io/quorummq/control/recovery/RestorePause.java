@@ -8,21 +8,28 @@ import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.Target;
 import io.quorummq.control.service.NodeService;
+import io.quorummq.control.shard.ActiveBroker;
 import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.core.thread.Scheduler;
-import io.quorummq.replication.archive.PointInTimeRestore;
+import io.quorummq.replication.backup.PausedStart;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reports and ends the pause with which a cluster starts after a restore to a point in time. */
+/** Reports and ends the pause with which a cluster starts after a restore. */
 public record RestorePause(Shards shards, ReplicatedLayout layout, Scheduler scheduler) implements NodeService {
+    private static final Logger LOG = LoggerFactory.getLogger(RestorePause.class);
+
+    private static final String WARNING =
+            "deliveries, pushes, bridges, expiry and retention are paused after a restore: resume them with 'quorummq cluster resume'";
     private static final Duration POLL_PERIOD = Duration.ofMillis(50);
     private static final Duration OPENING_MAX = Duration.ofSeconds(20);
 
@@ -30,9 +37,16 @@ public record RestorePause(Shards shards, ReplicatedLayout layout, Scheduler sch
     private static final CommandType<Empty, Boolean> RESUME_SHARD = CommandType.writing(
             "shard-resume", Target.SHARD_LEADER, Empty.class, Boolean.class, Duration.ofSeconds(30));
 
-    /** Returns whether the engine of a shard must keep all of its messages where they are. */
-    public static boolean appliesTo(LeaderFiles files) {
-        return files.find(PointInTimeRestore.PAUSED).isPresent();
+    /** Pauses an engine that has not started yet, if its shard has been restored and not resumed. */
+    public static void apply(int shard, LeaderFiles files, ActiveBroker broker) {
+        if (appliesTo(files)) {
+            LOG.warn("Shard {}: {}", shard, WARNING);
+            broker.pauseAfterRestore();
+        }
+    }
+
+    private static boolean appliesTo(LeaderFiles files) {
+        return files.find(PausedStart.MARKER).isPresent();
     }
 
     @Override
@@ -65,7 +79,7 @@ public record RestorePause(Shards shards, ReplicatedLayout layout, Scheduler sch
 
     /** An engine reads the file when it starts, so the leader makes way for the next one. */
     private static CompletableFuture<Boolean> resume(CommandContext context) throws IOException {
-        var file = context.files().find(PointInTimeRestore.PAUSED);
+        var file = context.files().find(PausedStart.MARKER);
         if (file.isEmpty()) {
             return CompletableFuture.completedFuture(false);
         }
@@ -84,9 +98,6 @@ public record RestorePause(Shards shards, ReplicatedLayout layout, Scheduler sch
                 .anyMatch(shard -> shard.serving()
                         .filter(leader -> appliesTo(leader.files()))
                         .isPresent());
-        return isPaused
-                ? List.of(
-                        "deliveries, pushes, bridges, expiry and retention are paused after a restore: resume them with 'quorummq cluster resume'")
-                : List.of();
+        return isPaused ? List.of(WARNING) : List.of();
     }
 }

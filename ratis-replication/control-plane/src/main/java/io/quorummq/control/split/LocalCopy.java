@@ -6,8 +6,8 @@ import io.quorummq.control.protocol.SplitCopyReport;
 import io.quorummq.control.protocol.SplitStep;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.artemis.split.SplitSide;
-import io.quorummq.replication.archive.PointInTimeRestore;
 import io.quorummq.replication.artemis.SplitFiles;
+import io.quorummq.replication.backup.PausedStart;
 import io.quorummq.replication.snapshot.DiskSpace;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.Store;
@@ -84,7 +84,7 @@ final class LocalCopy implements AutoCloseable {
     static StoreImage image(Store store, ShardSplit split) {
         var pages = SplitFiles.withoutForeignPages(store, new SplitSide(split.tenant(), split.range(), true));
         return store.image(name -> name.value().startsWith("cluster/")
-                ? name.equals(SplitRecord.FILE) || name.equals(PointInTimeRestore.PAUSED)
+                ? name.equals(SplitRecord.FILE) || name.equals(PausedStart.MARKER)
                 : pages.test(name));
     }
 

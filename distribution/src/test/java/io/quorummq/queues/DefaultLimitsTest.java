@@ -36,6 +36,36 @@ final class DefaultLimitsTest extends SharedNodeTestBase {
     }
 
     @Test
+    void oneCommandLiftsTheFourDayRetentionInAllTenants() {
+        var users = List.of(shared.tenant(""), shared.tenant(""));
+        for (var user : users) {
+            user.call("CreateQueue queueName=old msgRetentionSeconds=345600 maxMsgSize=2048");
+            user.call("CreateQueue queueName=chosen msgRetentionSeconds=7200");
+        }
+
+        shared.command("queue set --where retentionSeconds=4d --all-tenants retentionSeconds=none");
+
+        for (var user : users) {
+            assertThat(user.call("GetQueueAttributes queueName=old").members())
+                    .containsEntry("unlimited", List.of("msgRetentionSeconds"));
+            assertThat(user.call("GetQueueAttributes queueName=chosen").number("msgRetentionSeconds"))
+                    .isEqualTo(7200);
+        }
+    }
+
+    @Test
+    void queueThatRejectsAChangeOfManyDoesNotStopTheOthers() {
+        var user = shared.tenant("");
+        user.call("CreateQueue queueName=a rewindSeconds=3000");
+        user.call("CreateQueue queueName=b");
+
+        assertThat(shared.errorOf("queue set --where retentionSeconds=1h retentionSeconds=1m --tenant " + user.tenant))
+                .contains("queue a: ", "failed to change 1 of");
+        assertThat(user.call("GetQueueAttributes queueName=b").number("msgRetentionSeconds"))
+                .isEqualTo(60);
+    }
+
+    @Test
     void overviewNamesTheQueuesThatWillSoonDeleteMessages() {
         var user = shared.tenant("");
         user.call("CreateQueue queueName=empty");

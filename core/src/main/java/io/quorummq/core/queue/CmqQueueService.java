@@ -355,11 +355,6 @@ public final class CmqQueueService {
         return broker().level().allows(FeatureLevel.QUALIFIED_QUEUES);
     }
 
-    /** Returns whether the commands ask at a terminal before they delete messages. */
-    public boolean confirmsDeletions() {
-        return broker().level().beganAt(FeatureLevel.FOUNDING_LEVEL);
-    }
-
     /** Returns whether this shard has a {@link QualifiedQueue} with exactly this valid name. */
     public boolean isQualified(String name) {
         return broker().findQualified(new QueueName(tenant, name)).isPresent();

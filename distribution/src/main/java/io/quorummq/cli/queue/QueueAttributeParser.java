@@ -2,7 +2,11 @@
 package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.AttributeParser;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.Limits;
 import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.rest.action.queue.AttributeParams;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +43,22 @@ final class QueueAttributeParser {
             attributes.putIfAbsent("policy", isByAge ? "1" : "0");
         }
         return attributes;
+    }
+
+    /** Parses the condition of {@code --where}. */
+    static QueueSelector parseSelector(CommandLine command, String word) {
+        var given = parseChanges(command, List.of(word), false);
+        var attribute = Arrays.stream(QueueAttribute.values())
+                .filter(known -> given.containsKey(known.parameter()))
+                .findFirst()
+                .orElseThrow(() -> new ParameterException(
+                        command, "--where " + word + " is not supported; allowed: any attribute but " + POLICY));
+        try {
+            var attributes = AttributeParams.nativeChanges(given).applyTo(QueueAttributes.UNSET, Limits.DEFAULT);
+            return new QueueSelector(attribute, attribute.of(attributes));
+        } catch (CmqException e) {
+            throw new ParameterException(command, "--where: " + e.message(), e);
+        }
     }
 
     /**

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -152,32 +153,19 @@ public final class QueueCommand implements Runnable {
                 (client, out) -> out.println(client.createQueue(queue, known).join()));
     }
 
-    @Command(name = "set", mixinStandardHelpOptions = true, description = "Change attributes of a queue.")
+    @Command(
+            name = "set",
+            mixinStandardHelpOptions = true,
+            description = "Change attributes of a queue, or of all queues that have a given value.")
     int set(
-            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Parameters(index = "0", arity = "0..1", paramLabel = "QUEUE", description = "Queue name") @Nullable
+                    String queue,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
                     List<String> attributes,
-            @Option(
-                            names = "--no-limits",
-                            description = "Remove the limits maxMessages, maxMessageBytes and"
-                                    + " retentionSeconds, except those given a value")
-                    boolean noLimits,
-            @Option(
-                            names = "--yes",
-                            description =
-                                    "Do not ask for confirmation if the new attributes would expire existing messages")
-                    boolean yes) {
-        var changes = QueueAttributeParser.parseChanges(
-                spec.subcommands().getOrDefault("set", spec.commandLine()),
-                attributes == null ? List.of() : attributes,
-                noLimits);
-        return commands.run(spec, (client, out) -> {
-            if (!yes) {
-                new RetentionChangeCheck(consent)
-                        .check(client, queue, changes, spec.commandLine().getErr());
-            }
-            new NamedQueueClient(client, queue).set(changes);
-        });
+            @Mixin QueueSetOptions options) {
+        var words = Stream.concat(
+                Stream.ofNullable(queue), Stream.ofNullable(attributes).flatMap(List::stream));
+        return options.set(commands, spec, words.toList(), consent);
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a queue and its messages.")
@@ -185,7 +173,7 @@ public final class QueueCommand implements Runnable {
             @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
             @Mixin DeletionConfirmation confirmation) {
         return commands.run(spec, (client, out) -> {
-            confirmation.require(client, commands.terminal(), consent, "the queue " + queue + " and its messages");
+            confirmation.require(commands.terminal(), consent, "the queue " + queue + " and its messages");
             new NamedQueueClient(client, queue).delete();
         });
     }
@@ -214,7 +202,7 @@ public final class QueueCommand implements Runnable {
             @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
             @Mixin DeletionConfirmation confirmation) {
         return commands.run(spec, (client, out) -> {
-            confirmation.require(client, commands.terminal(), consent, "all messages of " + queue);
+            confirmation.require(commands.terminal(), consent, "all messages of " + queue);
             new NamedQueueClient(client, queue).clear();
         });
     }

@@ -5,8 +5,8 @@ import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.QueueDescription;
+import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.AttributeChangePreview;
-import java.io.PrintWriter;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +26,8 @@ final class RetentionChangeCheck {
         this.consent = consent;
     }
 
-    /**
-     * Returns normally if the change may proceed. Without a terminal to prompt on, it only prints how many messages are
-     * affected.
-     */
-    void check(CmqClient client, String queue, Map<String, String> changes, PrintWriter err) {
+    /** Returns normally if the change affects no message, or if the user confirms it at a terminal. */
+    void check(CmqClient client, String queue, Map<String, String> changes) {
         if (Collections.disjoint(changes.keySet(), OF_AGE)) {
             return;
         }
@@ -40,21 +37,21 @@ final class RetentionChangeCheck {
         }
         var agreed = consent.confirm(cost.get() + "; continue?");
         if (agreed.isEmpty()) {
-            err.println(cost.get());
-        } else if (!agreed.get()) {
+            throw new IllegalStateException(cost.get() + "; use --yes to allow this");
+        }
+        if (!agreed.get()) {
             throw new IllegalStateException("canceled; queue " + queue + " was not changed");
         }
     }
 
-    /**
-     * Previews the change. Returns empty if the server rejects the change, which the actual request will report, or is
-     * too old to support previews.
-     */
+    /** Previews the change. Returns empty if the server rejects the change, which the actual request will report. */
     private static Optional<QueueDescription> preview(CmqClient client, String queue, Map<String, String> changes) {
         try {
             return Optional.of(client.previewQueueAttributes(queue, changes).join());
         } catch (CompletionException e) {
-            if (e.getCause() instanceof CmqErrorResponseException rejection && rejection.code() < FAILURES) {
+            if (e.getCause() instanceof CmqErrorResponseException rejection
+                    && rejection.code() < FAILURES
+                    && !CmqError.isThrottling(rejection.code())) {
                 return Optional.empty();
             }
             throw e;

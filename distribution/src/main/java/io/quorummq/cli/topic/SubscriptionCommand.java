@@ -225,10 +225,7 @@ public final class SubscriptionCommand implements Runnable {
             @Mixin DeletionConfirmation confirmation) {
         return commands.run(spec, (client, out) -> {
             confirmation.require(
-                    client,
-                    commands.terminal(),
-                    consent,
-                    "the subscription " + subscription + " and its pending messages");
+                    commands.terminal(), consent, "the subscription " + subscription + " and its pending messages");
             client.callAndWait("Unsubscribe", nameParameters(topic, subscription));
         });
     }

@@ -247,16 +247,15 @@ class CmqCommandSupportTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {OK + ",\"confirmDeletions\":0}", "{\"code\":4000,\"message\":\"(10430)no such action\"}"})
-    void upgradedOrOlderClusterDeletesWithoutAQuestion(String defaults) {
-        try (var server =
-                new FakeCmqServer(call -> "DescribeDefaults".equals(call.get("Action")) ? defaults : OK + "}")) {
+    @ValueSource(strings = {"delete", "clear"})
+    void deletionAsksOnEveryCluster(String command) {
+        try (var server = FakeCmqServer.answering(OK + ",\"confirmDeletions\":0}")) {
             isTerminal = true;
             consent = Optional.of(false);
 
-            assertThat(run(server, ENVIRONMENT, "", "queue", "delete", "orders"))
-                    .isZero();
-            assertThat(asked).isEmpty();
+            assertThat(run(server, ENVIRONMENT, "", "queue", command, "orders")).isEqualTo(1);
+            assertThat(asked).hasSize(1);
+            assertThat(server.calls()).isEmpty();
         }
     }
 
@@ -318,21 +317,29 @@ class CmqCommandSupportTest {
     }
 
     @Test
-    void nonInteractiveQueueSetWarnsAndProceedsEvenOnOlderServer() {
+    void scriptNeedsYesForAQueueSetThatExpiresMessages() {
         try (var server = FakeCmqServer.answering(
                 OK + ",\"tooOldMsgNum\":10000,\"deadLetterPolicy\":\"{\\\"maxTimeToLive\\\":300}\"}")) {
             assertThat(run(server, ENVIRONMENT, "", "queue", "set", "q", "maxTimeToLive=300"))
-                    .isZero();
+                    .isEqualTo(1);
             assertThat(err.toString())
-                    .isEqualTo(
-                            "this change immediately moves at least 10000 messages of queue q to its dead-letter queue\n");
+                    .contains("moves at least 10000 messages of queue q to its dead-letter queue; use --yes");
+            assertThat(server.calls()).extracting(call -> call.get("Action")).containsExactly("PreviewQueueAttributes");
+
+            assertThat(run(server, ENVIRONMENT, "", "queue", "set", "q", "maxTimeToLive=300", "--yes"))
+                    .isZero();
+            assertThat(server.lastCall()).containsEntry("Action", "SetQueueAttributes");
         }
+    }
+
+    @Test
+    void throttledPreviewDoesNotSkipTheQuestion() {
         try (var server = new FakeCmqServer(call -> "SetQueueAttributes".equals(call.get("Action"))
                 ? OK + "}"
-                : "{\"code\":4000,\"message\":\"(10430)action name is not existed\",\"requestId\":\"1\"}")) {
+                : "{\"code\":4480,\"message\":\"(10460)too frequent\",\"requestId\":\"1\"}")) {
             assertThat(run(server, ENVIRONMENT, "", "queue", "set", "q", "msgRetentionSeconds=60"))
-                    .isZero();
-            assertThat(server.calls()).hasSize(2);
+                    .isEqualTo(1);
+            assertThat(server.calls()).hasSize(1);
         }
     }
 

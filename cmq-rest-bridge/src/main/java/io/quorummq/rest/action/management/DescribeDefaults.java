@@ -9,13 +9,11 @@ import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
-/** Tells the commands which defaults apply, where those of a new cluster would break the scripts of an upgraded one. */
+/** Tells the commands of version 0.5.0 to ask before a deletion, which they do only if this action says so. */
 public final class DescribeDefaults implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return new ResponseBuilder()
-                .flag("confirmDeletions", queues.confirmsDeletions())
-                .completedReply();
+        return new ResponseBuilder().flag("confirmDeletions", true).completedReply();
     }
 
     @Override

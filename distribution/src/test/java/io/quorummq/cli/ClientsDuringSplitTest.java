@@ -36,7 +36,7 @@ final class ClientsDuringSplitTest {
                     .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
             cluster.start("n1");
             cluster.command("tenant", "create", "acme");
-            cluster.command("credential", "add", "AKIDacme", "--secret-key=key", "--tenant=acme");
+            cluster.command("credential", "add", "AKIDacme", "--secret-key=keyOfTheTestUser", "--tenant=acme");
             var endpoint = "127.0.0.1:" + cluster.port("n1", Port.CORE);
             var longerThanTheTest = PATIENCE.multipliedBy(2).toMillis();
             try (var core = new Producer(new ActiveMQConnectionFactory("tcp://" + endpoint
@@ -63,7 +63,7 @@ final class ClientsDuringSplitTest {
         private volatile JMSException lastFailure;
 
         Producer(ConnectionFactory factory) throws JMSException {
-            connection = factory.createConnection("AKIDacme", "key");
+            connection = factory.createConnection("AKIDacme", "keyOfTheTestUser");
             var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
             var producer = session.createProducer(session.createQueue("acme.orders"));
             BackgroundTasks.every(thread, Duration.ofMillis(10), () -> {

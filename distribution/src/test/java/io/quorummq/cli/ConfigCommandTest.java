@@ -254,7 +254,7 @@ final class ConfigCommandTest {
     void permissionsHoldOnShardsThatAreSplitOffAndInARestoredCluster() throws Exception {
         cluster.command("config", "apply", file(xml -> xml.replace("<addresses>", PERMISSIONS + "<addresses>")));
         cluster.command("tenant", "create", "beta", "--shard=1");
-        cluster.command("credential", "add", "AKIDbeta", "--secret-key=key", "--tenant=beta", "--role=app");
+        cluster.command("credential", "add", "AKIDbeta", "--secret-key=keyOfTheTestUser", "--tenant=beta", "--role=app");
         assertOnlyOpenQueueAccepts(cluster);
 
         cluster.command("shard", "split", "--tenant=beta");
@@ -321,7 +321,7 @@ final class ConfigCommandTest {
     }
 
     private static void assertOnlyOpenQueueAccepts(ShardedCluster where) throws JMSException {
-        try (var connection = where.amqp("n1", new Credential("AKIDbeta", "key"))) {
+        try (var connection = where.amqp("n1", new Credential("AKIDbeta", "keyOfTheTestUser"))) {
             var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
             session.createProducer(session.createQueue("beta.open")).send(session.createTextMessage("allowed"));
             assertThatThrownBy(() -> session.createProducer(session.createQueue("beta.DLQ"))

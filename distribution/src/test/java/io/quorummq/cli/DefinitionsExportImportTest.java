@@ -54,7 +54,7 @@ final class DefinitionsExportImportTest {
             setUp(from);
             assertThat(from.out("definitions export"))
                     .contains("com.acme.gr\\u00FCn", "region = 'north'", "acme.prices", "\"lastValueKey\"", "shop")
-                    .doesNotContain("keyOfTill", "temporary");
+                    .doesNotContain("keyOfTheTillUser", "temporary");
             from.runExpecting(2, "definitions export --secrets");
             from.out("definitions export --secrets", file);
         }
@@ -68,7 +68,7 @@ final class DefinitionsExportImportTest {
                     .contains("create queue orders", "create user till");
             assertThat(to.out("definitions export")).isEqualTo(empty);
 
-            assertThat(to.out("definitions import", file)).doesNotContain("keyOfTill");
+            assertThat(to.out("definitions import", file)).doesNotContain("keyOfTheTillUser");
 
             var again = directory.resolve("second.json");
             to.out("definitions export --secrets", again.toString());
@@ -88,7 +88,7 @@ final class DefinitionsExportImportTest {
             assertThat(to.out("subscription show routed all")).contains("eu.#");
             assertThat(to.out("subscription show eu/news.été all")).contains("com.acme.news");
             assertThat(to.out("queue show com.acme.news")).containsPattern("visibilityTimeout +9");
-            assertThat(to.out("credential list --keys")).contains("till keyOfTill2 roles=shop older-key=keyOfTill1");
+            assertThat(to.out("credential list --keys")).contains("till keyOfTheTillUser2 roles=shop older-key=keyOfTheTillUser1");
             importing(to, "'users':[{'secretId':'till','roles':['audit']}]").out("definitions import -");
             assertThat(to.out("credential list")).contains("till roles=audit");
         }
@@ -124,8 +124,8 @@ final class DefinitionsExportImportTest {
         subscription create eu/news.été all com.acme.news
         subscription create news fruit orders filterTag=apple filterTag=pear
         subscription create routed all orders bindingKey=eu.#
-        credential add till --secret-key=keyOfTill1 --role shop
-        credential set till --secret-key=keyOfTill2
+        credential add till --secret-key=keyOfTheTillUser1 --role shop
+        credential set till --secret-key=keyOfTheTillUser2
         """.lines().forEach(shell::out);
         try (var jms = shell.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
             for (var queue : List.of("com.acme.grün", "ORDERS", "news", "latest?last-value-key=k")) {

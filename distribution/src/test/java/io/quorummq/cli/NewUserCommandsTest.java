@@ -54,21 +54,21 @@ final class NewUserCommandsTest {
     @Test
     void userWithAnyNameHasExactlyItsPermissions() {
         shell.out("queue create orders");
-        shell.out("credential add orders-app --secret-key=key --send=orders");
+        shell.out("credential add orders-app --secret-key=keyOfTheTestUser --send=orders");
 
-        assertThat(runAs("orders-app", "key", "send orders hello").exitCode()).isZero();
-        assertThat(runAs("orders-app", "key", "queue delete orders").err()).contains("deleteDurableQueue");
+        assertThat(runAs("orders-app", "keyOfTheTestUser", "send orders hello").exitCode()).isZero();
+        assertThat(runAs("orders-app", "keyOfTheTestUser", "queue delete orders").err()).contains("deleteDurableQueue");
         assertThat(runAs("orders-app", "wrong", "receive orders --follow").err())
                 .contains("the user name or the key is wrong");
         assertThat(shell.out("receive orders --delete")).isEqualTo("hello");
-        try (var sdk = node.cmq(new Credential("orders-app", "key"))) {
+        try (var sdk = node.cmq(new Credential("orders-app", "keyOfTheTestUser"))) {
             assertThatThrownBy(() -> sdk.listQueue("", 0, 1).join()).hasMessageContaining("10450");
         }
     }
 
     @Test
     void passwordLoginCannotActAsAnotherUser() throws Exception {
-        shell.out("credential add reader --secret-key=key --consume=read");
+        shell.out("credential add reader --secret-key=keyOfTheTestUser --consume=read");
         var request = HttpRequest.newBuilder(endpoint().resolve("/commands"))
                 .POST(HttpRequest.BodyPublishers.ofString(
                         "Action=CreateQueue&queueName=stolen&SecretId=" + TestNode.CREDENTIAL.secretId()));
@@ -77,7 +77,7 @@ final class NewUserCommandsTest {
                         .send(request.build(), BodyHandlers.ofString())
                         .statusCode())
                 .isEqualTo(401);
-        request.header("Authorization", new ClientLogin("reader", "key").authorization());
+        request.header("Authorization", new ClientLogin("reader", "keyOfTheTestUser").authorization());
         assertThat(HttpClient.newHttpClient()
                         .send(request.build(), BodyHandlers.ofString())
                         .body())

@@ -117,7 +117,7 @@ final class QualifiedQueuesTest {
                 "byAddress --send=bank --consume=bank",
                 "byName --send=desk --consume=desk",
                 "tenant --tenant=acme --role=quorummq-admin")) {
-            shell.out("credential add AKID" + user + " --secret-key=key");
+            shell.out("credential add AKID" + user + " --secret-key=keyOfTheTestUser");
         }
     }
 
@@ -282,7 +282,7 @@ final class QualifiedQueuesTest {
             """)
     void permissionsAreThoseOfAJmsClient(String user, String queue, boolean allowed) throws Exception {
         try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port(Port.CORE));
-                var jms = factory.createContext("AKID" + user, "key")) {
+                var jms = factory.createContext("AKID" + user, "keyOfTheTestUser")) {
             var destination = jms.createQueue("bank::" + queue);
             assertThat(isAllowed(() -> jms.createProducer().send(destination, "x")))
                     .isEqualTo(allowed);
@@ -304,7 +304,7 @@ final class QualifiedQueuesTest {
     void deprecatedSettingWithADotGrantsNothingOverHttp() throws Exception {
         try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port(Port.CORE));
                 var sessions = factory.getServerLocator().createSessionFactory();
-                var core = sessions.createSession("AKIDlegacy", "key", false, true, true, false, 0)) {
+                var core = sessions.createSession("AKIDlegacy", "keyOfTheTestUser", false, true, true, false, 0)) {
             core.createConsumer("desk").close();
         }
 
@@ -335,7 +335,7 @@ final class QualifiedQueuesTest {
         callAs("clerk", "DeclareQueue queueName=payments address=yard");
         try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port(Port.CORE));
                 var sessions = factory.getServerLocator().createSessionFactory();
-                var core = sessions.createSession("AKIDclerk", "key", false, true, true, false, 0)) {
+                var core = sessions.createSession("AKIDclerk", "keyOfTheTestUser", false, true, true, false, 0)) {
             core.createQueue(QueueConfiguration.of("refunds").setAddress("yard").setRoutingType(RoutingType.ANYCAST));
         }
 
@@ -455,7 +455,7 @@ final class QualifiedQueuesTest {
     }
 
     private RestUser restOf(String user) {
-        return new RestUser(node.port(Port.CMQ), new Credential("AKID" + user, "key"));
+        return new RestUser(node.port(Port.CMQ), new Credential("AKID" + user, "keyOfTheTestUser"));
     }
 
     private CmqReply call(String request) {
@@ -463,7 +463,7 @@ final class QualifiedQueuesTest {
     }
 
     private CmqReply callAs(String user, String request) {
-        try (var client = node.cmq(new Credential("AKID" + user, "key"))) {
+        try (var client = node.cmq(new Credential("AKID" + user, "keyOfTheTestUser"))) {
             return new RequestLine(request).sendWith(client);
         }
     }

@@ -42,7 +42,7 @@ final class RemoteAdministrationTest {
                "topics": [{"topicName": "news", "filterType": "routingKey"}, {"topicName": "eu.prices"}],
                "subscriptions": [
                  {"topicName": "news", "subscriptionName": "all", "protocol": "queue", "endpoint": "orders", "bindingKeys": ["#"]}],
-               "users": [{"secretId": "till", "secretKey": "keyOfTill", "roles": ["shop"]}]},
+               "users": [{"secretId": "till", "secretKey": "keyOfTheTillUser", "roles": ["shop"]}]},
               {"tenantName": "beta", "queues": [{"queueName": "jobs"}], "users": [{"secretId": "worker", "roles": []}]}
             ]}""";
 
@@ -67,16 +67,16 @@ final class RemoteAdministrationTest {
 
     @Test
     void credentialCommandsPrintTheSameAsWithAnInstanceDirectory() {
-        shell.out("credential add o.p@x --secret-key=one --role shop --near orders", url);
-        shell.out("credential set o.p@x --secret-key=two --role=", url);
-        assertThat(shell.out("credential list --keys")).contains("o.p@x two roles= near=orders older-key=one");
+        shell.out("credential add o.p@x --secret-key=keyOfTheTestUser --role shop --near orders", url);
+        shell.out("credential set o.p@x --secret-key=secondKeyOfTheUser --role=", url);
+        assertThat(shell.out("credential list --keys")).contains("o.p@x secondKeyOfTheUser roles= near=orders older-key=keyOfTheTestUser");
         assertThat(shell.out("credential list", url).lines())
                 .containsExactlyInAnyOrderElementsOf(
                         shell.out("credential list").lines().toList());
         assertThat(shell.rows("credential list", url))
                 .containsExactlyInAnyOrderElementsOf(shell.rows("credential list"));
         shell.out("credential set o.p@x --near= --remove-older-key", url);
-        assertThat(shell.out("credential list --keys")).containsPattern("(?m)^o.p@x two roles=$");
+        assertThat(shell.out("credential list --keys")).containsPattern("(?m)^o.p@x secondKeyOfTheUser roles=$");
 
         assertThat(shell.runExpecting(2, "credential list --keys", url).err()).contains("does not disclose keys");
         assertThat(shell.runExpecting(2, "credential add o.p@x", url).err()).contains("already in use");
@@ -120,10 +120,10 @@ final class RemoteAdministrationTest {
     void oneFileCreatesChangesAndDeletesTenants() {
         assertThat(importing(TENANTS, "--dry-run")).contains("create tenant acme", "tenant acme: create queue orders");
         assertThat(shell.out("tenant list")).doesNotContain("acme");
-        assertThat(importing(TENANTS)).doesNotContain("keyOfTill");
+        assertThat(importing(TENANTS)).doesNotContain("keyOfTheTillUser");
         assertThat(importing(TENANTS)).isEqualTo("nothing to change");
         assertThat(shell.out("tenant show acme")).containsPattern("maxQps +1\\b");
-        assertThat(shell.out("credential list --keys")).contains("till keyOfTill roles=shop tenant=acme");
+        assertThat(shell.out("credential list --keys")).contains("till keyOfTheTillUser roles=shop tenant=acme");
         var exported = shell.out("definitions export --all-tenants", url);
         assertThat(exported)
                 .isEqualTo(shell.out("definitions export --all-tenants"))
@@ -212,8 +212,8 @@ final class RemoteAdministrationTest {
 
     @Test
     void userWhoSeesOneTenantCannotExportAll() {
-        shell.out("credential add AKIDshop --secret-key=key --role shop");
-        try (var client = node.cmq(new Credential("AKIDshop", "key"))) {
+        shell.out("credential add AKIDshop --secret-key=keyOfTheTestUser --role shop");
+        try (var client = node.cmq(new Credential("AKIDshop", "keyOfTheTestUser"))) {
             assertThatThrownBy(() -> DefinitionsExporter.ofAllTenants(client, null, false))
                     .hasMessageContaining("operator");
         }

@@ -37,9 +37,9 @@ import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
  * subscription {@code kept}, and do nothing else.
  */
 record RestrictedClients(int corePort, int httpPort, Credential administrator) {
-    static final Credential USER = new Credential("AKIDshop", "keyOfTheShop");
+    static final Credential USER = new Credential("AKIDshop", "keyOfTheShopUser");
     static final String ADD_USER =
-            "credential add AKIDshop --secret-key=keyOfTheShop --send orders --consume billing.# --consume *.kept";
+            "credential add AKIDshop --secret-key=keyOfTheShopUser --send orders --consume billing.# --consume *.kept";
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final List<String> NOT_WRITABLE = List.of("billing.eu", "DLQ");

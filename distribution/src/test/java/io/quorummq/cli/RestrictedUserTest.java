@@ -106,12 +106,12 @@ final class RestrictedUserTest {
         try (var node = new TestNode(directory, xml -> xml.replace(DEFAULT_PROTOCOLS, ALL_PROTOCOLS))) {
             var shell = new CliRunner(node);
             shell.out("tenant create acme");
-            shell.out("credential add client --secret-key=key --send jobs --tenant " + tenant);
-            shell.out("credential add server --secret-key=key --consume jobs --tenant " + tenant);
+            shell.out("credential add client --secret-key=keyOfTheTestUser --send jobs --tenant " + tenant);
+            shell.out("credential add server --secret-key=keyOfTheTestUser --consume jobs --tenant " + tenant);
             var factory = ClassicClient.at("tcp://127.0.0.1:" + node.port(Port.CORE));
-            try (var client = factory.createConnection("client", "key");
-                    var server = factory.createConnection("server", "key");
-                    var later = factory.createConnection("server", "key")) {
+            try (var client = factory.createConnection("client", "keyOfTheTestUser");
+                    var server = factory.createConnection("server", "keyOfTheTestUser");
+                    var later = factory.createConnection("server", "keyOfTheTestUser")) {
                 client.start();
                 server.start();
                 var asking = client.createSession(false, Session.AUTO_ACKNOWLEDGE);
@@ -144,9 +144,9 @@ final class RestrictedUserTest {
         try (var node = new TestNode(directory, xml -> xml)) {
             var shell = new CliRunner(node);
             var url = "--endpoint=" + node.cmqEndpoints().get(0);
-            shell.out("credential add app --secret-key=key");
+            shell.out("credential add app --secret-key=keyOfTheTestUser");
             try (var connection = new JmsConnectionFactory("amqp://127.0.0.1:" + node.port(Port.AMQP))
-                    .createConnection("app", "key")) {
+                    .createConnection("app", "keyOfTheTestUser")) {
                 var closed = new CompletableFuture<Exception>();
                 connection.setExceptionListener(closed::complete);
                 connection.createSession();

@@ -29,7 +29,7 @@ final class ShardLoginTest {
                     .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
             cluster.start("n1");
             cluster.command("tenant", "create", "acme", "--shard=1");
-            cluster.command("credential", "add", "AKIDacme", "--secret-key=key", "--tenant=acme");
+            cluster.command("credential", "add", "AKIDacme", "--secret-key=keyOfTheTestUser", "--tenant=acme");
             var endpoint = "127.0.0.1:" + cluster.port("n1", Port.CORE);
             var classic = "tcp://" + endpoint + "?jms.watchTopicAdvisories=false";
             var clients = List.<ConnectionFactory>of(
@@ -39,8 +39,8 @@ final class ShardLoginTest {
                     new JmsConnectionFactory("amqp://" + endpoint));
 
             for (var i = 0; i < clients.size(); i++) {
-                try (var sender = clients.get(i).createConnection("AKIDacme", "key");
-                        var receiver = clients.get((i + 1) % clients.size()).createConnection("AKIDacme", "key")) {
+                try (var sender = clients.get(i).createConnection("AKIDacme", "keyOfTheTestUser");
+                        var receiver = clients.get((i + 1) % clients.size()).createConnection("AKIDacme", "keyOfTheTestUser")) {
                     var sending = sender.createSession(false, Session.AUTO_ACKNOWLEDGE);
                     sending.createProducer(sending.createQueue("acme.orders")).send(sending.createTextMessage("m" + i));
                     var receiving = receiver.createSession(false, Session.AUTO_ACKNOWLEDGE);

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests metrics, the console's cluster status, backup, restore, definitions, moves and import with several shards. */
 @LongGroup.Shards
 final class ShardedOperationsIT {
-    private static final Credential ACME = new Credential("acme", "keyForTests");
-    private static final Credential GLOBEX = new Credential("globex", "keyForTests");
+    private static final Credential ACME = new Credential("acme", "keyOfTheTestUser");
+    private static final Credential GLOBEX = new Credential("globex", "keyOfTheTestUser");
 
     /** One user of each shard. */
     private static final List<Credential> USERS = List.of(OPERATOR, ACME, GLOBEX);

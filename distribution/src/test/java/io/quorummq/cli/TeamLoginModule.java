@@ -17,7 +17,7 @@ import org.apache.activemq.artemis.spi.core.security.jaas.UserPrincipal;
 
 /** A login module that accepts one password, and puts a user such as {@code alice@acme} into the group after the at sign. */
 public final class TeamLoginModule implements LoginModule {
-    static final String PASSWORD = "team-password";
+    static final String PASSWORD = "password-of-the-team";
 
     private Subject subject;
     private CallbackHandler handler;

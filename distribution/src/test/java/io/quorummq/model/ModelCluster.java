@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
  */
 final class ModelCluster implements AutoCloseable {
     private static final String ZONES = "abc";
-    private static final String KEY = "keyOfTheModel";
+    private static final String KEY = "keyOfTheModelUsers";
     private static final Duration START_MAX = Duration.ofMinutes(3);
     private static final int WARNINGS_MAX = 15;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how a cluster with more nodes than copies grows, heals and shrinks while a client keeps sending. */
 @LongGroup.Shards
 final class ElasticClusterIT {
-    private static final Credential ACME = new Credential("AKIDacme", "key");
+    private static final Credential ACME = new Credential("AKIDacme", "keyOfTheTestUser");
 
     @TempDir
     private Path directory;

@@ -33,7 +33,7 @@ final class ForwardingBackupTest {
         try (var cluster = create(directory.resolve("original"))) {
             cluster.start("n1");
             SpreadTenant.splitOff(cluster, "default", "orders");
-            cluster.command("credential", "add", "AKIDorders", "--secret-key=key", "--near=orders");
+            cluster.command("credential", "add", "AKIDorders", "--secret-key=keyOfTheTestUser", "--near=orders");
             assertThat(cluster.command("shard", "outboxes")).contains("No messages are waiting");
 
             var classic = ClassicClient.at("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE));
@@ -56,7 +56,7 @@ final class ForwardingBackupTest {
             restored.start("n1");
             restored.command("cluster", "resume");
             try (var producer = restored.amqp("n1", OPERATOR);
-                    var connection = restored.amqp("n1", new Credential("AKIDorders", "key"))) {
+                    var connection = restored.amqp("n1", new Credential("AKIDorders", "keyOfTheTestUser"))) {
                 send(producer, "last");
 
                 var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);

@@ -41,8 +41,8 @@ final class SplitTenant {
     SplitTenant(ShardedCluster cluster, String name) {
         this.cluster = cluster;
         this.name = name;
-        login = new Credential("AKID" + name, "key");
-        cluster.command("credential", "add", login.secretId(), "--secret-key=key", "--tenant=" + name);
+        login = new Credential("AKID" + name, "keyOfTheTestUser");
+        cluster.command("credential", "add", login.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=" + name);
         await("the credential on the first node")
                 .atMost(PATIENCE)
                 .ignoreExceptions()

@@ -44,8 +44,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests splits, moved logins, clears and new tenants while messages and the state of clients are on other shards. */
 @Tag("slow")
 final class SpreadChangesTest {
-    private static final Credential APP = new Credential("AKIDapp", "key");
-    private static final Credential MALL = new Credential("AKIDmall", "key");
+    private static final Credential APP = new Credential("AKIDapp", "keyOfTheTestUser");
+    private static final Credential MALL = new Credential("AKIDmall", "keyOfTheTestUser");
 
     private static ShardedCluster cluster;
 
@@ -119,7 +119,7 @@ final class SpreadChangesTest {
 
     @Test
     void loginDoesNotLeaveItsMqttSessionBehind() throws Exception {
-        run("credential add AKIDdevice --secret-key=key --near=sensors");
+        run("credential add AKIDdevice --secret-key=keyOfTheTestUser --near=sensors");
         connectMqtt(false);
 
         assertThat(failure("shard split --tenant=default --prefix=sensors"))
@@ -139,7 +139,7 @@ final class SpreadChangesTest {
 
     @Test
     void loginDoesNotLeaveItsPreparedTransactionBehind() throws Exception {
-        run("credential add AKIDapp --secret-key=key");
+        run("credential add AKIDapp --secret-key=keyOfTheTestUser");
         var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
         try (var factory = new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE));
                 var connection = factory.createXAConnection(APP.secretId(), APP.secretKey())) {
@@ -274,7 +274,7 @@ final class SpreadChangesTest {
         run("queue delete mall.x");
 
         run("tenant create mall --shard=0");
-        run("credential add AKIDmall --secret-key=key --tenant=mall");
+        run("credential add AKIDmall --secret-key=keyOfTheTestUser --tenant=mall");
         SpreadTenant.splitOff(cluster, "mall", "x");
         send(MALL, "mall.x", "of the new tenant");
 
@@ -284,7 +284,7 @@ final class SpreadChangesTest {
     private static void connectMqtt(boolean isClean) throws MqttException {
         var options = new MqttConnectOptions();
         options.setUserName("AKIDdevice");
-        options.setPassword("key".toCharArray());
+        options.setPassword("keyOfTheTestUser".toCharArray());
         options.setCleanSession(isClean);
         try (var client =
                 new MqttClient("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE), "device", new MemoryPersistence())) {

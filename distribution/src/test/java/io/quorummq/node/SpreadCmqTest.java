@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SpreadCmqTest {
     private static final TenantName ACME = new TenantName("acme");
-    private static final Credential USER = new Credential("AKIDacme", "key").withTenant("acme");
+    private static final Credential USER = new Credential("AKIDacme", "keyOfTheTestUser").withTenant("acme");
 
     private ShardedCluster cluster;
     private CmqClient cmq;
@@ -75,7 +75,7 @@ final class SpreadCmqTest {
                         "<address name='acme.mz-xml'><anycast><queue name='acme.m-xml'/></anycast></address>$0");
         cluster.stop("n1");
         cluster.start("n1");
-        cluster.command("credential", "add", USER.secretId(), "--secret-key=key", "--tenant=acme");
+        cluster.command("credential", "add", USER.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=acme");
         cmq = CmqClient.blocking(node().cmqEndpoints().get(0), USER, InstantSource.system(), new SecureRandom());
 
         create("mz-old-dead", "a-old-copy");
@@ -242,7 +242,7 @@ final class SpreadCmqTest {
             call("SetQueueAttributes deadLetterQueueName=a-bin policy=0 maxReceiveCount=1 queueName=a-" + name);
         }
         cluster.command(
-                "credential add AKIDreader --secret-key=key --tenant=acme --consume=a-bin --consume=a-closed --consume=mz-open"
+                "credential add AKIDreader --secret-key=keyOfTheTestUser --tenant=acme --consume=a-bin --consume=a-closed --consume=mz-open"
                         .split(" "));
 
         var sources = routers.call("AKIDreader", "ListDeadLetterSourceQueues", Map.of("deadLetterQueueName", "a-bin"));
@@ -395,8 +395,8 @@ final class SpreadCmqTest {
 
     @Test
     void temporaryQueueAndConnectionAreFoundOnTheShardOfTheirLogin() throws JMSException {
-        var near = new Credential("AKIDnear", "key").withTenant("acme");
-        cluster.command("credential", "add", near.secretId(), "--secret-key=key", "--tenant=acme", "--near=mz");
+        var near = new Credential("AKIDnear", "keyOfTheTestUser").withTenant("acme");
+        cluster.command("credential", "add", near.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=acme", "--near=mz");
         try (var home = cluster.amqp("n1", USER);
                 var other = cluster.amqp("n1", near)) {
             home.createSession(false, Session.AUTO_ACKNOWLEDGE);

@@ -277,8 +277,8 @@ final class TenantPlacementIT {
     }
 
     private Credential credentialOf(String tenant) {
-        var credential = new Credential("AKID" + tenant, "key").withTenant(tenant);
-        cluster.command("credential", "add", credential.secretId(), "--secret-key=key", "--tenant=" + tenant);
+        var credential = new Credential("AKID" + tenant, "keyOfTheTestUser").withTenant(tenant);
+        cluster.command("credential", "add", credential.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=" + tenant);
         return credential;
     }
 

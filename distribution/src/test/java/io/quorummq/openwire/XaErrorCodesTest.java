@@ -34,8 +34,8 @@ final class XaErrorCodesTest {
     @RegisterExtension
     static final SharedOpenWireNode NODE = new SharedOpenWireNode();
 
-    private static final Credential OWNER = new Credential("xa-owner", "key");
-    private static final Credential OTHER = new Credential("xa-other", "key");
+    private static final Credential OWNER = new Credential("xa-owner", "keyOfTheTestUser");
+    private static final Credential OTHER = new Credential("xa-other", "keyOfTheTestUser");
 
     private static XAConnection connect(String protocol) throws JMSException {
         return connect(protocol, SharedOpenWireNode.CREDENTIAL);
@@ -52,7 +52,7 @@ final class XaErrorCodesTest {
     static void addUsers() {
         for (var user : List.of(OWNER, OTHER)) {
             var added = InProcessCommand.run(
-                    NODE.home(), "credential", "add", user.secretId(), "--secret-key=key", "--send=xa-heuristic.#");
+                    NODE.home(), "credential", "add", user.secretId(), "--secret-key=keyOfTheTestUser", "--send=xa-heuristic.#");
             assertThat(added.exitCode()).as(added.output()).isZero();
         }
     }
@@ -136,7 +136,7 @@ final class XaErrorCodesTest {
     @ValueSource(strings = {"send", "receive"})
     void workOfAnotherTenantWithTheSameXidStaysOutOfTheBranch(String work) throws Exception {
         var name = "xa-" + work;
-        for (var command : List.of("tenant create @", "credential add @ --secret-key=key --tenant=@")) {
+        for (var command : List.of("tenant create @", "credential add @ --secret-key=keyOfTheTestUser --tenant=@")) {
             var result =
                     InProcessCommand.run(NODE.home(), command.replace("@", name).split(" ", -1));
             assertThat(result.exitCode()).as(result.output()).isZero();
@@ -144,7 +144,7 @@ final class XaErrorCodesTest {
         var factory = ClassicClient.xaAt(
                 "tcp://127.0.0.1:" + NODE.port() + "?jms.watchTopicAdvisories=false&jms.xaAckMode=2");
         try (var owner = connect("openwire");
-                var tenant = factory.createXAConnection(name, "key")) {
+                var tenant = factory.createXAConnection(name, "keyOfTheTestUser")) {
             tenant.start();
             var own = owner.createXASession();
             var xid = endedBranch(own, name);
@@ -164,7 +164,7 @@ final class XaErrorCodesTest {
             }
             own.getXAResource().commit(xid, true);
         }
-        try (var tenant = factory.createXAConnection(name, "key")) {
+        try (var tenant = factory.createXAConnection(name, "keyOfTheTestUser")) {
             tenant.start();
             var session = tenant.createXASession();
             var queue = session.createQueue(name + ".orders");

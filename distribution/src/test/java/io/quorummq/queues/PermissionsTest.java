@@ -76,7 +76,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 final class PermissionsTest {
-    private static final String KEY = "key";
+    private static final String KEY = "keyOfTheTestUser";
     private static final long PATIENCE = 10_000;
     /**
      * The order of the tests that check the log. They run first because only a few rejections are logged per minute.

@@ -70,11 +70,11 @@ final class QueueManagementTest {
                         "credential",
                         "add",
                         "AKIDsupport",
-                        "--secret-key=key",
+                        "--secret-key=keyOfTheTestUser",
                         "--role=support",
                         "--home=" + node.home().directory());
         admin = node.cmq();
-        support = node.cmq(new Credential("AKIDsupport", "key"));
+        support = node.cmq(new Credential("AKIDsupport", "keyOfTheTestUser"));
         call("DeclareQueue queueName=com.seen");
     }
 

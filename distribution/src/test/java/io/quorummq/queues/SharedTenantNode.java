@@ -30,7 +30,7 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 
 /** A node that is shared by tests that each use their own tenants. */
 final class SharedTenantNode implements AutoCloseable {
-    static final String KEY = "key";
+    static final String KEY = "keyOfTheTestUser";
     static final long PATIENCE = 20_000;
 
     final TestNode node;

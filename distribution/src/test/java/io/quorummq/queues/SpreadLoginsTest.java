@@ -61,11 +61,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 final class SpreadLoginsTest {
-    private static final Credential NEAR = new Credential("near", "key");
-    private static final Credential HOME = new Credential("home", "key");
-    private static final Credential ACME = new Credential("acme", "key");
-    private static final Credential ACME_NEAR = new Credential("acme-near", "key");
-    private static final Credential SENDER = new Credential("sender", "key");
+    private static final Credential NEAR = new Credential("near", "keyOfTheTestUser");
+    private static final Credential HOME = new Credential("home", "keyOfTheTestUser");
+    private static final Credential ACME = new Credential("acme", "keyOfTheTestUser");
+    private static final Credential ACME_NEAR = new Credential("acme-near", "keyOfTheTestUser");
+    private static final Credential SENDER = new Credential("sender", "keyOfTheTestUser");
     private static final String ADMIN = "--role=quorummq-admin";
     private static final String ROLES = """
             <security-settings>
@@ -86,11 +86,11 @@ final class SpreadLoginsTest {
         brokerXml.replace("<address-settings>", ROLES);
         cluster.start("n1");
         cluster.command("tenant", "create", "acme", "--shard=1");
-        cluster.command("credential", "add", "near", "--secret-key=key", ADMIN, "--near=orders");
-        cluster.command("credential", "add", "home", "--secret-key=key", ADMIN);
-        cluster.command("credential", "add", "acme", "--secret-key=key", ADMIN, "--tenant=acme");
-        cluster.command("credential", "add", "acme-near", "--secret-key=key", ADMIN, "--tenant=acme", "--near=orders");
-        cluster.command("credential", "add", "sender", "--secret-key=key", "--role=sender");
+        cluster.command("credential", "add", "near", "--secret-key=keyOfTheTestUser", ADMIN, "--near=orders");
+        cluster.command("credential", "add", "home", "--secret-key=keyOfTheTestUser", ADMIN);
+        cluster.command("credential", "add", "acme", "--secret-key=keyOfTheTestUser", ADMIN, "--tenant=acme");
+        cluster.command("credential", "add", "acme-near", "--secret-key=keyOfTheTestUser", ADMIN, "--tenant=acme", "--near=orders");
+        cluster.command("credential", "add", "sender", "--secret-key=keyOfTheTestUser", "--role=sender");
         for (var client : List.of("core", "openwire")) {
             listen(client, NEAR, "orders-followed-" + client);
             listen(client, HOME, "orders-remote-" + client);
@@ -520,8 +520,8 @@ final class SpreadLoginsTest {
 
     @Test
     void operatorMovesToTheShardOfAnotherTenantAndBack(@TempDir Path directory) throws Exception {
-        var operator = new Credential("ops", "key");
-        cluster.command("credential", "add", "ops", "--secret-key=key", ADMIN);
+        var operator = new Credential("ops", "keyOfTheTestUser");
+        cluster.command("credential", "add", "ops", "--secret-key=keyOfTheTestUser", ADMIN);
         var failures = new CopyOnWriteArrayList<JMSException>();
         try (var before = connect("amqp", operator)) {
             before.setExceptionListener(failures::add);

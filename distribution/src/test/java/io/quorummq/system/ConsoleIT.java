@@ -41,7 +41,7 @@ import org.openqa.selenium.Keys;
 @Tag("timing")
 @LongGroup.Packages
 final class ConsoleIT {
-    private static final Credential OPERATOR = new Credential("operator", "keyForTests");
+    private static final Credential OPERATOR = new Credential("operator", "keyOfTheTestUser");
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final String SETTINGS = """
         <security-settings>
@@ -482,11 +482,11 @@ final class ConsoleIT {
 
     @Test
     void operatorCanChooseTenantAndTenantSeesOnlyItself() throws Exception {
-        var own = new Credential("of-globex", "keyForTests");
+        var own = new Credential("of-globex", "keyOfTheTestUser");
         for (var words : List.of(
                 "tenant create globex",
                 "queue create gadgets --tenant globex",
-                "credential add of-globex --secret-key=keyForTests --tenant globex --role quorummq-admin")) {
+                "credential add of-globex --secret-key=keyOfTheTestUser --tenant globex --role quorummq-admin")) {
             var done = follower().command(words.split(" "));
             assertThat(done.exitCode()).as(done.err()).isZero();
         }
@@ -552,13 +552,13 @@ final class ConsoleIT {
                 "shard add",
                 "tenant create initech --shard 1",
                 "queue create reports --tenant initech",
-                "credential add of-initech --secret-key=keyForTests --tenant initech --role quorummq-admin")) {
+                "credential add of-initech --secret-key=keyOfTheTestUser --tenant initech --role quorummq-admin")) {
             var done = here.command(words.split(" "));
             assertThat(done.exitCode()).as(done.err()).isZero();
         }
         transferShard1(here, here);
 
-        logIn(here, new Credential("of-initech", "keyForTests"))
+        logIn(here, new Credential("of-initech", "keyOfTheTestUser"))
                 .awaitText(here.label() + " leader", "3 queues")
                 .awaitNoText("hard");
         logIn(here, OPERATOR).awaitText(here.label() + " leader of shards 0, 1");

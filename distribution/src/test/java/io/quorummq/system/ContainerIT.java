@@ -92,7 +92,7 @@ final class ContainerIT {
         // Podman would give a named volume to the user, whereas Docker copies the permissions of the image's directory.
         var mode = machine.run("docker run --rm --entrypoint stat " + ContainerImage.NAME + " -c %a /var/lib/quorummq");
         machine.run("install -d -o 10001 -g 10001 -m " + mode + " /run/volume");
-        var credential = "QUORUMMQ_SECRET_ID=admin QUORUMMQ_SECRET_KEY=not-for-the-log ";
+        var credential = "QUORUMMQ_SECRET_ID=admin QUORUMMQ_SECRET_KEY=never-for-the-log ";
         machine.run(credential + "docker run -d --name quorummq --user 1000650000:0 --read-only --memory 512m"
                 + " -e QUORUMMQ_SECRET_ID -e QUORUMMQ_SECRET_KEY -v /run/volume:/var/lib/quorummq" + PORTS
                 + ContainerImage.NAME);
@@ -103,7 +103,7 @@ final class ContainerIT {
         assertThat(machine.run("docker exec quorummq quorummq receive orders")).isEqualTo("hello");
         assertThat(machine.run("docker logs quorummq 2>&1"))
                 .contains("ready in")
-                .doesNotContain("not-for-the-log", "Signature=");
+                .doesNotContain("never-for-the-log", "Signature=");
         var address = machine.run("docker inspect -f '{{.NetworkSettings.IPAddress}}' quorummq");
         assertThat(machine.attempt(credential + "bin/quorummq queue list --endpoint " + address + ":8080")
                         .err())

@@ -94,13 +94,13 @@ final class JakartaEeIT {
                 "credential",
                 "add",
                 "shop",
-                "--secret-key=key",
+                "--secret-key=keyOfTheTestUser",
                 "--consume=orders",
                 "--send=invoices",
                 "--consume=invoices",
                 "--send=done");
         assertThat(added.exitCode()).as(added.err()).isZero();
-        return new Credential("shop", "key");
+        return new Credential("shop", "keyOfTheTestUser");
     }
 
     private void killLeader() throws Exception {

@@ -69,14 +69,14 @@ final class LiveConfigurationIT {
             var node = cluster.followers().get(0);
             cluster.shards().createTenant("acme", 1);
             for (var role : List.of("staff", "intern")) {
-                run(cluster, node, "credential", "add", role, "--secret-key=key", "--role=" + role);
+                run(cluster, node, "credential", "add", role, "--secret-key=keyOfTheTestUser", "--role=" + role);
                 run(
                         cluster,
                         node,
                         "credential",
                         "add",
                         "acme-" + role,
-                        "--secret-key=key",
+                        "--secret-key=keyOfTheTestUser",
                         "--role=" + role,
                         "--tenant=acme");
             }
@@ -151,7 +151,7 @@ final class LiveConfigurationIT {
     }
 
     private static Connection connect(ConnectionFactory factory, String prefix, String role) throws JMSException {
-        var login = new Credential(prefix.replace('.', '-') + role, "key");
+        var login = new Credential(prefix.replace('.', '-') + role, "keyOfTheTestUser");
         var connection = factory.createConnection(login.secretId(), login.secretKey());
         connection.start();
         return connection;

@@ -34,7 +34,7 @@ final class PublishedSdksIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Path CLIENTS = Path.of("src", "test", "clients");
     private static final String ID = "AKIDacme";
-    private static final String KEY = "key";
+    private static final String KEY = "keyOfTheTestUser";
 
     private static Path directory;
     private static Path script;

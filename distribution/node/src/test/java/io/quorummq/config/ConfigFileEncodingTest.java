@@ -35,7 +35,7 @@ final class ConfigFileEncodingTest {
     @BeforeEach
     void makeHome() {
         home = ConfigOverridesTest.createHome(
-                Map.of("QUORUMMQ_SECRET_ID", "AKIDmine", "QUORUMMQ_SECRET_KEY", "key"), directory.resolve("home"), 3);
+                Map.of("QUORUMMQ_SECRET_ID", "AKIDmine", "QUORUMMQ_SECRET_KEY", "keyOfTheTestUser"), directory.resolve("home"), 3);
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ final class ConfigFileEncodingTest {
         assertThat(BrokerConfigFingerprint.of(home.brokerXml(), List.of(), "", 1))
                 .isEqualTo(behaviour);
         assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
-                .containsExactly(new Credential("AKIDmine", "key").withRoles(List.of("quorummq-admin")));
+                .containsExactly(new Credential("AKIDmine", "keyOfTheTestUser").withRoles(List.of("quorummq-admin")));
         assertThat(new ConfigOverrides(PortSettings.withOffset(1), Map.of(), Map.of()).systemProperties(home))
                 .containsEntry("quorummq.cmq.port", "8084");
     }
@@ -97,11 +97,11 @@ final class ConfigFileEncodingTest {
                 text.replace("cluster.id=", "  Cluster.Id = ")
                         .replace("node.id=", "NODE.ID\t=\t")
                         .replace("node.n1=", "Node.N1 ="));
-        Files.writeString(home.credentials(), "\tAKIDmine\u3000 key\u00A0\r\n\r\n");
+        Files.writeString(home.credentials(), "\tAKIDmine\u3000 keyOfTheTestUser\u00A0\r\n\r\n");
 
         assertThat(ClusterConfiguration.read(home.cluster())).isEqualTo(cluster);
         assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
-                .containsExactly(new Credential("AKIDmine", "key"));
+                .containsExactly(new Credential("AKIDmine", "keyOfTheTestUser"));
     }
 
     private List<?> acceptors() {

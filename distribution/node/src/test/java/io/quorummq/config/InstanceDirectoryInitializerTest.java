@@ -75,11 +75,11 @@ final class InstanceDirectoryInitializerTest {
 
     @Test
     void takesInitialCredentialFromEnvironment() {
-        var environment = Map.of("QUORUMMQ_SECRET_ID", "AKIDmine", "QUORUMMQ_SECRET_KEY", "key");
+        var environment = Map.of("QUORUMMQ_SECRET_ID", "AKIDmine", "QUORUMMQ_SECRET_KEY", "keyOfTheTestUser");
         var home = createHome(environment, directory.resolve("home"), 0);
 
         assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
-                .containsExactly(new Credential("AKIDmine", "key").withRoles(List.of("quorummq-admin")));
+                .containsExactly(new Credential("AKIDmine", "keyOfTheTestUser").withRoles(List.of("quorummq-admin")));
     }
 
     @Test

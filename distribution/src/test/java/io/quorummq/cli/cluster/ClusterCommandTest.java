@@ -344,7 +344,7 @@ final class ClusterCommandTest {
 
     @Test
     void assigningRolesRequiresSecuritySettings() throws IOException {
-        assertThat(run("credential", "add", "jms", "--secret-key=k", "--role=amq"))
+        assertThat(run("credential", "add", "jms", "--secret-key=keyOfTheTestUser", "--role=amq"))
                 .isEqualTo(2);
         assertThat(err.toString()).contains("broker.xml has no <security-settings>");
 
@@ -352,10 +352,10 @@ final class ClusterCommandTest {
                 home.brokerXml(),
                 brokerXml("<security-settings><security-setting match='#'><permission type='send' roles='amq'/>"
                         + "</security-setting></security-settings>"));
-        assertThat(run("credential", "add", "jms", "--secret-key=k", "--role=amq", "--role=ops"))
+        assertThat(run("credential", "add", "jms", "--secret-key=keyOfTheTestUser", "--role=amq", "--role=ops"))
                 .isZero();
-        assertThat(run("credential", "add", "nobody", "--secret-key=k")).isZero();
-        assertThat(run("credential", "set", "jms", "--role=ops", "--secret-key=k2"))
+        assertThat(run("credential", "add", "nobody", "--secret-key=keyOfTheTestUser")).isZero();
+        assertThat(run("credential", "set", "jms", "--role=ops", "--secret-key=secondKeyOfTheUser"))
                 .isZero();
         assertThat(run("credential", "list")).isZero();
         assertThat(run("credential", "list", "--keys")).isZero();
@@ -365,22 +365,22 @@ final class ClusterCommandTest {
                 jms roles=ops older-key=valid
                 nobody roles=
                 AKIDseed seed
-                jms k2 roles=ops older-key=k
-                nobody k roles=
+                jms secondKeyOfTheUser roles=ops older-key=keyOfTheTestUser
+                nobody keyOfTheTestUser roles=
                 """);
     }
 
     @Test
     void rejectsThirdKeyUntilOlderKeyIsRemoved() {
-        assertThat(run("credential", "set", "AKIDseed", "--secret-key=second")).isZero();
+        assertThat(run("credential", "set", "AKIDseed", "--secret-key=secondKeyOfTheUser")).isZero();
         assertThat(run("credential", "set", "AKIDseed", "--new-key")).isEqualTo(2);
         assertThat(err.toString()).contains("already has two keys");
 
-        assertThat(run("credential", "set", "AKIDseed", "--remove-older-key", "--secret-key=third"))
+        assertThat(run("credential", "set", "AKIDseed", "--remove-older-key", "--secret-key=thirdKeyOfTheUser"))
                 .isZero();
 
         assertThat(run("credential", "list", "--keys")).isZero();
-        assertThat(out.toString()).endsWith("AKIDseed third older-key=second\n");
+        assertThat(out.toString()).endsWith("AKIDseed thirdKeyOfTheUser older-key=secondKeyOfTheUser\n");
     }
 
     @Test

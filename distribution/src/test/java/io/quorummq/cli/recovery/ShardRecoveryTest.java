@@ -182,8 +182,8 @@ final class ShardRecoveryTest {
 
     static Queues createTenant(ShardedCluster cluster, String name) {
         cluster.command("tenant", "create", name, "--shard=1");
-        cluster.command("credential", "add", "AKID" + name, "--secret-key=key", "--tenant=" + name);
-        return new Queues(cluster, "n1", new Credential("AKID" + name, "key"));
+        cluster.command("credential", "add", "AKID" + name, "--secret-key=keyOfTheTestUser", "--tenant=" + name);
+        return new Queues(cluster, "n1", new Credential("AKID" + name, "keyOfTheTestUser"));
     }
 
     private static void loseShard(ShardedCluster cluster) throws IOException {

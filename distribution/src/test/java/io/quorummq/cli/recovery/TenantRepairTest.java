@@ -34,8 +34,8 @@ final class TenantRepairTest {
                                     + StorageFinder.class.getName().replace("$", "\\$") + "'/>$0");
             cluster.start("n1");
             cluster.command("tenant", "create", "acme", "--shard=1");
-            cluster.command("credential", "add", "AKIDacme", "--secret-key=key", "--tenant=acme");
-            var queues = new Queues(cluster, "n1", new Credential("AKIDacme", "key"));
+            cluster.command("credential", "add", "AKIDacme", "--secret-key=keyOfTheTestUser", "--tenant=acme");
+            var queues = new Queues(cluster, "n1", new Credential("AKIDacme", "keyOfTheTestUser"));
             queues.create("orders");
             queues.send("orders", List.of("kept"));
             STORAGE.getNow(null).storeKeyValuePair(new PersistedKeyValuePair(TenantRecords.KIND, "acme", "created=x"));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ScheduledBackupTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
-    private static final Credential ACME = new Credential("AKIDacme", "key");
+    private static final Credential ACME = new Credential("AKIDacme", "keyOfTheTestUser");
 
     @TempDir
     private Path directory;
@@ -36,7 +36,7 @@ final class ScheduledBackupTest {
         try (var cluster = create()) {
             cluster.start(NODES.toArray(String[]::new));
             cluster.command("tenant", "create", "acme", "--shard=1");
-            cluster.command("credential", "add", ACME.secretId(), "--secret-key=key", "--tenant=acme");
+            cluster.command("credential", "add", ACME.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=acme");
             try (var connection = cluster.amqp("n1", ACME)) {
                 var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
                 session.createProducer(session.createQueue("acme.orders")).send(session.createTextMessage("saved"));

@@ -23,12 +23,12 @@ final class LoginOptionsTest {
         var home = InstanceDirectory.at(directory);
         Files.createDirectories(home.etc());
         var first = new InitialCredentialProvider(
-                Map.of("QUORUMMQ_SECRET_ID", "admin", "QUORUMMQ_SECRET_KEY", "key"), new SecureRandom());
+                Map.of("QUORUMMQ_SECRET_ID", "admin", "QUORUMMQ_SECRET_KEY", "keyOfTheTestUser"), new SecureRandom());
         new InstanceDirectoryInitializer(new InstallationDirectory(directory), first).addFirstCredential(home);
         CredentialFile.open(home.credentials(), System::nanoTime).add(new Credential("AKIDshop", "other"));
         var options = new LoginOptions(Map.of(), directory, directory);
 
-        assertThat(options.login()).isEqualTo(new ClientLogin("admin", "key"));
+        assertThat(options.login()).isEqualTo(new ClientLogin("admin", "keyOfTheTestUser"));
         assertThat(options.required().secretId()).as("for signed requests").isEqualTo("AKIDshop");
         Files.delete(home.commandUser());
         assertThat(options.login().user()).isEqualTo("AKIDshop");

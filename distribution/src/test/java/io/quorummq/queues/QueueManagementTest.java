@@ -294,7 +294,7 @@ final class QueueManagementTest {
                 .containsExactly(
                         ADMIN + ": PurgeQueue queueName=two?lines",
                         ADMIN + ": Subscribe subscriptionName=hook topicName=audited"
-                                + " endpoint=https://hooks.example.invalid/**** protocol=http signatureKey=****",
+                                + " endpoint=https://hooks.example.invalid/<hidden> protocol=http signatureKey=****",
                         ADMIN
                                 + ": Subscribe subscriptionName=padded topicName=audited endpoint=sink protocol=queue a=...",
                         ADMIN + ": UnbindDeadLetterQueue queueName=sink",

@@ -7,6 +7,7 @@ import io.quorummq.core.Accounts;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.Page;
 import io.quorummq.core.message.NameRules;
+import io.quorummq.core.topic.WebhookUrls;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.RequestParams;
 import java.io.ByteArrayOutputStream;
@@ -21,7 +22,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,7 +43,6 @@ public record AuthenticatedRequest(
         Duration waited,
         boolean isFromShard) {
     /** Captures the scheme, and the host with its port. */
-    private static final Pattern ORIGIN = Pattern.compile("(?i)(https?://)(?:[^/?#@]*+@)*+([^/?#]*+)");
 
     /** The parameter with the offset, limit and stride of a {@link Page.Window}, in a request from a shard. */
     private static final String WINDOW = "Window";
@@ -127,11 +126,9 @@ public record AuthenticatedRequest(
                 .collect(Collectors.joining(" "));
     }
 
-    /** The user, path and query of a webhook's URL often serve as its password. */
     private static String withoutSecrets(String name, String value) {
-        var url = ORIGIN.matcher(value);
-        if (name.equalsIgnoreCase("endpoint") && url.lookingAt()) {
-            return url.group(1) + url.group(2) + (url.end() < value.length() ? "/****" : "");
+        if (name.equalsIgnoreCase("endpoint")) {
+            return WebhookUrls.masked(value);
         }
         return name.equalsIgnoreCase("signatureKey") ? "****" : value;
     }

@@ -8,6 +8,7 @@ import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -15,7 +16,10 @@ import java.util.function.Function;
  * to sign; if none applies, the key is probably wrong.
  */
 public final class SignatureDiagnostics {
-    private static final String BODY = "msgBody";
+    /** The parameters whose values are logged. Any other may hold a key, a webhook's token or a part of a message. */
+    private static final Set<String> SHOWN = Set.of(
+            "Action", "Nonce", "Region", "RequestClient", "SecretId", "SignatureMethod", "Timestamp", "Version",
+            "queueName", "subscriptionName", "tenant", "topicName");
 
     private final HttpSignature signatures;
 
@@ -25,7 +29,7 @@ public final class SignatureDiagnostics {
     }
 
     /**
-     * Describes the mistake and the expected string to sign, omitting message bodies.
+     * Describes the mistake and the expected string to sign, omitting the values that may be secret.
      *
      * @param method {@code GET} or {@code POST}
      * @param host the Host header as received
@@ -35,7 +39,7 @@ public final class SignatureDiagnostics {
     public String diagnose(
             Credential credential, String method, String host, String path, Map<String, String> parameters) {
         var request = new SignedRequest(method, host, parameters);
-        var expected = new SignedRequest(method, host, changed(parameters, SignatureDiagnostics::withoutBody))
+        var expected = new SignedRequest(method, host, changed(parameters, SignatureDiagnostics::shownValue))
                 .textToSign(path, OmittedValues.NOTHING);
         return findMistake(credential, request, method, host, path, parameters) + "; the expected string to sign is "
                 + expected;
@@ -69,8 +73,8 @@ public final class SignatureDiagnostics {
         return "the secretKey is wrong, or a different string was signed";
     }
 
-    private static String withoutBody(Map.Entry<String, String> parameter) {
-        return parameter.getKey().startsWith(BODY) ? "…" : parameter.getValue();
+    private static String shownValue(Map.Entry<String, String> parameter) {
+        return SHOWN.contains(parameter.getKey()) ? parameter.getValue() : "…";
     }
 
     private static Map<String, String> changed(

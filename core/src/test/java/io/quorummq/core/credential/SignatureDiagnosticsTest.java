@@ -13,6 +13,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SignatureDiagnosticsTest {
     private static final Credential CREDENTIAL = new Credential("AKIDone", "the-right-key");
@@ -53,6 +54,16 @@ final class SignatureDiagnosticsTest {
         assertThat(explained())
                 .isEqualTo("the secretKey is wrong, or a different string was signed; the expected string to sign is"
                         + " POSTbroker:8080/v2/index.php?Action=SendMessage&SecretId=AKIDone&msgBody=…");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"signatureKey", "SIGNATUREKEY", "endpoint", "properties", "receiptHandle.1", "Token"})
+    void omitsValuesThatMayBeSecret(String name) {
+        parameters.put(name, "confidential");
+        parameters.put("topicName", "news");
+        sign(new Credential("AKIDone", "another-key"), "POST", "broker:8080", PATH);
+
+        assertThat(explained()).contains(name + "=…", "topicName=news").doesNotContain("confidential");
     }
 
     private String explained() {

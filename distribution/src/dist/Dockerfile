@@ -18,8 +18,7 @@ RUN groupadd --gid 10001 quorummq \
 # The instance is in a private subdirectory of the volume, which any user ID can create and which has no lost+found.
 ENV QUORUMMQ_HOME=/var/lib/quorummq/node \
     QUORUMMQ_HOST=0.0.0.0 \
-    QUORUMMQ_ADMIN_HOST=0.0.0.0 \
-    QUORUMMQ_BANNER_SECRETS=false
+    QUORUMMQ_ADMIN_HOST=0.0.0.0
 USER 10001:10001
 VOLUME /var/lib/quorummq
 EXPOSE 5672 7400 8080 9090 17400 61616

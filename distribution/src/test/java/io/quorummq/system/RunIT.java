@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.rest.json.JsonValues;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
@@ -65,19 +66,17 @@ final class RunIT {
     }
 
     @Test
-    void printedCurlCommandWorksAsIs() throws Exception {
-        var line = node.findInOutput("\n +(curl '[^']+')");
-        var url = line.substring(line.indexOf('\'') + 1, line.length() - 1);
-
-        assertThat(get(URI.create(url)).body()).contains("\"code\":0").contains("\"queueList\"");
-        assumeTrue(TestPrerequisites.isInstalled("curl"), "curl is not installed");
-        assertThat(runInShell(line)).contains("\"code\":0").contains("\"queueList\"");
+    void redirectedOutputOfTheFirstStartHasNoSecret() {
+        assertThat(node.out() + node.err()).doesNotContain(node.credential().secretKey(), "Signature=");
+        assertThat(node.findInOutput("secretKey +in (.+)"))
+                .isEqualTo(home.resolve("etc/credential").toString());
     }
 
     @Test
     void printedRestUrlWorksWithTheKey() throws Exception {
         var credential = node.credential();
-        var queues = node.findInOutput("REST API +(http\\S+)") + "/queues";
+        var queues = node.findInOutput("curl -u " + credential.secretId() + " (http\\S+)");
+        assertThat(queues).isEqualTo(node.findInOutput("REST API +(http\\S+)") + "/queues");
 
         assumeTrue(TestPrerequisites.isInstalled("curl"), "curl is not installed");
         var login = credential.secretId() + ":" + credential.secretKey();
@@ -99,7 +98,7 @@ final class RunIT {
     }
 
     @Test
-    void printsChosenPortsOnEveryStartButKeyOnlyOnFirst(@TempDir Path other) throws Exception {
+    void printsChosenPortsOnEveryStart(@TempDir Path other) throws Exception {
         var free = new ArrayList<>(DistributionLauncher.freePorts());
         for (var i = 1; i < free.size(); i += 2) {
             free.set(i, "0");
@@ -119,8 +118,7 @@ final class RunIT {
             assertThat(endpoint).doesNotEndWith(":0");
             assertThat(again.findInOutput("listening at ([^,]+),")).isEqualTo(endpoint);
             assertThat(fresh.resolve("data/cmq-endpoint")).hasContent(endpoint);
-            assertThat(get(URI.create(again.findInOutput("curl '([^']+)'"))).body())
-                    .contains("\"code\":0");
+            assertThat(again.findInOutput("curl -u \\S+ (\\S+)")).startsWith(endpoint);
         }
     }
 
@@ -160,7 +158,7 @@ final class RunIT {
                             .allSatisfy(line -> assertThat(JsonValues.parse(line.getBytes(UTF_8)))
                                     .containsKeys("@timestamp", "log.level", "message")));
             assertThat(second.err()).contains("\"ERROR\"", "in use by another node");
-            assertThat(log).doesNotContain(started.findInOutput("secretKey +(\\w+)"));
+            assertThat(log).doesNotContain(CredentialFile.open(fresh.resolve("etc/credential"), System::nanoTime).list().get(0).secretKey());
         }
     }
 

@@ -92,12 +92,8 @@ final class RunningNode implements AutoCloseable {
 
     Credential credential() {
         var id = findInOutput("secretId +(\\S+)");
-        var key = findInOutput("secretKey +(.+)");
-        return key.startsWith("in ")
-                ? CredentialFile.open(Path.of(key.substring("in ".length())), System::nanoTime)
-                        .find(id)
-                        .orElseThrow()
-                : new Credential(id, key);
+        var file = Path.of(findInOutput("secretKey +in (.+)"));
+        return CredentialFile.open(file, System::nanoTime).find(id).orElseThrow();
     }
 
     CmqClient client() {

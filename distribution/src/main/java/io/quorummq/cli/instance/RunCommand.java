@@ -7,6 +7,7 @@ import io.quorummq.cli.logging.LoggingSetup;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.PortOptions;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.config.ConfigOverrides;
 import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.config.InstallationDirectory;
@@ -138,7 +139,7 @@ public final class RunCommand implements Runnable {
             if (role.isRoleOver()) {
                 return role;
             }
-            var banner = new StartupBanner(made, directory, clock, random);
+            var banner = new StartupBanner(made, directory, Terminal.ofThisProcess());
             banner.print(out, firstCredential);
             firstCredential = null;
             out.flush();

@@ -7,37 +7,28 @@ import io.quorummq.cli.output.Terminal;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.credential.HttpSignature;
 import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.node.Node;
 import io.quorummq.rest.api.RestApi;
 import java.io.PrintWriter;
-import java.net.URI;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the startup banner: the node's endpoints, the login credential and a sample request. Each URL can be pasted
- * into a client. A secret key is printed only when it is first created, because the output of a service ends up in the
- * system journal.
+ * into a client. A secret key is printed only when it is first created, and only on a terminal, because any other output
+ * may end up in a log.
  */
 final class StartupBanner {
-    private static final String PATH = "/v2/index.php";
-
     private final Node node;
     private final InstanceDirectory home;
-    private final InstantSource clock;
-    private final RandomGenerator random;
+    private final Terminal terminal;
 
-    StartupBanner(Node node, InstanceDirectory home, InstantSource clock, RandomGenerator random) {
+    StartupBanner(Node node, InstanceDirectory home, Terminal terminal) {
         this.node = node;
         this.home = home;
-        this.clock = clock;
-        this.random = random;
+        this.terminal = terminal;
     }
 
     /**
@@ -90,39 +81,17 @@ final class StartupBanner {
     }
 
     private void printCredential(PrintWriter out, Credential credential, @Nullable Credential made) {
-        // The signed sample request is also a secret for the two hours in which it is valid.
-        if ("false".equals(System.getProperty("quorummq.banner.secrets"))) {
-            out.println("  credential in " + home.credentials());
-            return;
-        }
         out.println("  secretId   " + credential.secretId());
-        out.println("  secretKey  " + (credential.equals(made) ? credential.secretKey() : "in " + home.credentials()));
-        var endpoint = node.cmqEndpoints().get(0);
-        // Scripts may run the signed request, which needs no key.
-        if (credential.canSign() && !Terminal.ofThisProcess().isPresent()) {
-            out.println("Try this request (valid for two hours):");
-            out.println("  curl '" + signedListQueue(endpoint, credential) + "'");
-        } else {
-            out.println("Try this request, with the secretKey as password:");
-            out.println("  curl -u " + credential.secretId() + " " + ClientUrlFormatter.of(endpoint) + RestApi.ROOT
-                    + "/queues");
-        }
+        out.println("  secretKey  " + keyOf(credential, made));
+        out.println("Try this request, with the secretKey as password:");
+        out.println("  curl -u " + credential.secretId() + " "
+                + ClientUrlFormatter.of(node.cmqEndpoints().get(0)) + RestApi.ROOT + "/queues");
     }
 
-    /**
-     * Returns a read-only request that works in any state of the broker, signed for the host and port that curl will
-     * send.
-     */
-    private String signedListQueue(URI endpoint, Credential credential) {
-        var address = URI.create(ClientUrlFormatter.of(endpoint));
-        var parameters = new TreeMap<String, String>();
-        parameters.put("Action", "ListQueue");
-        parameters.put("Nonce", Integer.toString(random.nextInt(1, Integer.MAX_VALUE)));
-        parameters.put("SecretId", credential.secretId());
-        parameters.put("SignatureMethod", "HmacSHA256");
-        parameters.put("Timestamp", Long.toString(clock.instant().getEpochSecond()));
-
-        return address + PATH + "?"
-                + new HttpSignature().signedForm(credential, "GET", address.resolve(PATH), parameters);
+    private String keyOf(Credential credential, @Nullable Credential made) {
+        if (terminal.isPresent() && credential.equals(made)) {
+            return credential.secretKey();
+        }
+        return "in " + home.credentials();
     }
 }

@@ -4,6 +4,7 @@ package io.quorummq.definitions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.json.Json;
+import io.quorummq.core.topic.WebhookUrls;
 import io.quorummq.rest.api.AttributeSchemas;
 import java.util.Collection;
 import java.util.Collections;
@@ -158,6 +159,13 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
         return of(section, all);
     }
 
+    /** Returns a copy of this definition with another value for one member. */
+    Definition with(String member, Object value) {
+        var all = new LinkedHashMap<>(members);
+        all.put(member, value);
+        return new Definition(section, line, all);
+    }
+
     /** Returns the members of this definition that have a different value in the other one. */
     List<String> differences(Definition other) {
         return members.keySet().stream()
@@ -193,10 +201,10 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
         return parameters;
     }
 
-    /** Formats the given members for display, omitting secret keys. */
+    /** Formats the given members for display, omitting secrets. */
     String show(List<String> names) {
         return names.stream()
-                .map(name -> name.equals("signatureKey") ? name : name + "=" + text(name))
+                .map(name -> name.equals("signatureKey") ? name : name + "=" + WebhookUrls.masked(text(name)))
                 .collect(Collectors.joining(" "));
     }
 

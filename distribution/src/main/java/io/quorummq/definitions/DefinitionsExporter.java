@@ -7,6 +7,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.PagedListAction;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.json.Json;
+import io.quorummq.core.topic.WebhookUrls;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,11 +26,13 @@ public final class DefinitionsExporter {
     private static final Map<String, String> WITH_CONFIGURED = Map.of("withConfigured", "1");
 
     private final CmqClient client;
+    private final boolean hasSecrets;
     private final Definitions definitions = new Definitions();
     private final Set<String> withNonDurableSubscribers = new HashSet<>();
 
-    private DefinitionsExporter(CmqClient client) {
+    private DefinitionsExporter(CmqClient client, boolean hasSecrets) {
         this.client = client;
+        this.hasSecrets = hasSecrets;
     }
 
     /** Works like {@link #of} for every tenant. */
@@ -71,18 +74,17 @@ public final class DefinitionsExporter {
      * Exports the objects of the tenant for which the client acts.
      *
      * @param users the tenant's users, or null to leave out their list
+     * @param hasSecrets whether to include the keys of the users and the full URLs of webhooks
      */
     public static Definitions of(CmqClient client, @Nullable List<User> users, boolean hasSecrets) {
-        var export = new DefinitionsExporter(client);
+        var export = new DefinitionsExporter(client, hasSecrets);
         Stream.of(DefinitionSection.QUEUES, DefinitionSection.TOPICS, DefinitionSection.SUBSCRIPTIONS)
                 .forEach(export.definitions::open);
         export.addQueues();
         PagedListAction.TOPICS.all(client, WITH_CONFIGURED).forEach(export::addTopic);
         if (users != null) {
             export.definitions.open(DefinitionSection.USERS);
-            users.stream()
-                    .sorted(Comparator.comparing(User::secretId))
-                    .forEach(user -> export.addUser(user, hasSecrets));
+            users.stream().sorted(Comparator.comparing(User::secretId)).forEach(export::addUser);
         }
         return export.definitions;
     }
@@ -145,6 +147,9 @@ public final class DefinitionsExporter {
                     .members());
             if ("http".equals(members.get("protocol"))) {
                 members.putIfAbsent("deadLetterQueueName", Definition.NONE);
+                if (!hasSecrets) {
+                    members.computeIfPresent("endpoint", (member, url) -> WebhookUrls.masked(url.toString()));
+                }
             }
             definitions.put(
                     Definition.of(DefinitionSection.SUBSCRIPTIONS, members),
@@ -152,7 +157,7 @@ public final class DefinitionsExporter {
         }
     }
 
-    private void addUser(User user, boolean hasSecrets) {
+    private void addUser(User user) {
         var members = new HashMap<String, @Nullable Object>();
         members.put("secretId", user.secretId());
         // A user who was never assigned roles gets no roles member in the file, so that an import does not permanently

@@ -65,7 +65,7 @@ public final class DefinitionsImport {
         if (wanted.isOfTenants()) {
             plan.planTenants(wanted);
         } else {
-            var present = DefinitionsExporter.of(client, null, false);
+            var present = DefinitionsExporter.of(client, null, true);
             var tenant =
                     access == null || options.tenant() != null ? options.tenant() : access.tenantOf(options.caller());
             plan.planObjects(new ImportPlan(plan, options.tenant(), "", wanted, present), tenant);
@@ -106,7 +106,7 @@ public final class DefinitionsImport {
     }
 
     private ImportPlan planOf(Definition tenant, Definitions wanted, boolean exists) {
-        var present = exists ? DefinitionsExporter.of(client.actingFor(tenant.name()), null, false) : ofNewTenant();
+        var present = exists ? DefinitionsExporter.of(client.actingFor(tenant.name()), null, true) : ofNewTenant();
         return new ImportPlan(this, tenant.name(), tenant + ": ", wanted, present);
     }
 

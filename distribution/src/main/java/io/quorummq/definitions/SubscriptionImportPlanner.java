@@ -4,6 +4,7 @@ package io.quorummq.definitions;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionTarget;
+import io.quorummq.core.topic.WebhookUrls;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.subscription.FilterParams;
@@ -16,12 +17,14 @@ import java.util.Optional;
 record SubscriptionImportPlanner(ImportPlan plan) {
     private static final String SIGNED = "signed";
     private static final String KEY = "signatureKey";
+    private static final String ENDPOINT = "endpoint";
     private static final String TAGS = "filterTag";
 
-    void planChanges(Definition subscription) {
-        var present = plan.findExisting(subscription);
+    void planChanges(Definition entry) {
+        var present = plan.findExisting(entry);
+        var subscription = withKnownUrl(entry);
         present.ifPresent(found -> subscription.requireSame("protocol", found));
-        check(plan.afterImport(DefinitionSection.SUBSCRIPTIONS, subscription.name()));
+        check(withKnownUrl(plan.afterImport(DefinitionSection.SUBSCRIPTIONS, subscription.name())));
         if (subscription.is(SIGNED)
                 && !subscription.has(KEY)
                 && present.filter(found -> found.is(SIGNED)).isEmpty()) {
@@ -39,6 +42,20 @@ record SubscriptionImportPlanner(ImportPlan plan) {
         } else {
             change(subscription, present.get());
         }
+    }
+
+    /** Replaces the masked URL of an export with that of the existing subscription, so that an import keeps it. */
+    private Definition withKnownUrl(Definition subscription) {
+        var url = subscription.text(ENDPOINT);
+        if (!WebhookUrls.isMasked(url)) {
+            return subscription;
+        }
+        return plan.findExisting(subscription)
+                .map(present -> present.text(ENDPOINT))
+                .filter(known -> WebhookUrls.masked(known).equals(url))
+                .map(known -> subscription.with(ENDPOINT, known))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "endpoint=" + url + " lacks its path and query: write the full URL, or export with --secrets"));
     }
 
     private void change(Definition subscription, Definition present) {

@@ -254,7 +254,8 @@ final class ConfigCommandTest {
     void permissionsHoldOnShardsThatAreSplitOffAndInARestoredCluster() throws Exception {
         cluster.command("config", "apply", file(xml -> xml.replace("<addresses>", PERMISSIONS + "<addresses>")));
         cluster.command("tenant", "create", "beta", "--shard=1");
-        cluster.command("credential", "add", "AKIDbeta", "--secret-key=keyOfTheTestUser", "--tenant=beta", "--role=app");
+        cluster.command(
+                "credential", "add", "AKIDbeta", "--secret-key=keyOfTheTestUser", "--tenant=beta", "--role=app");
         assertOnlyOpenQueueAccepts(cluster);
 
         cluster.command("shard", "split", "--tenant=beta");

@@ -88,7 +88,8 @@ final class DefinitionsExportImportTest {
             assertThat(to.out("subscription show routed all")).contains("eu.#");
             assertThat(to.out("subscription show eu/news.été all")).contains("com.acme.news");
             assertThat(to.out("queue show com.acme.news")).containsPattern("visibilityTimeout +9");
-            assertThat(to.out("credential list --keys")).contains("till keyOfTheTillUser2 roles=shop older-key=keyOfTheTillUser1");
+            assertThat(to.out("credential list --keys"))
+                    .contains("till keyOfTheTillUser2 roles=shop older-key=keyOfTheTillUser1");
             importing(to, "'users':[{'secretId':'till','roles':['audit']}]").out("definitions import -");
             assertThat(to.out("credential list")).contains("till roles=audit");
         }
@@ -210,6 +211,34 @@ final class DefinitionsExportImportTest {
 
         assertThat(shell.out("subscription show earlier hook")).containsPattern("includeMetadata +0");
         shell.out("subscription delete earlier hook");
+    }
+
+    @Test
+    void webhookTokenIsExportedOnlyWithSecretsAndSurvivesAnImportWithout(@TempDir Path directory) throws IOException {
+        var origin = "http://127.0.0.1:" + node.port(Port.ADMIN);
+        var url = origin + "/tokenInPath?tokenInQuery";
+        var file = directory.resolve("secrets.json").toString();
+        shell.out("topic create tokens");
+        shell.out("subscription create tokens hook " + url + " filterTag=before");
+
+        var export = shell.runExpecting(0, "definitions export").out();
+        shell.runExpecting(0, "definitions export --secrets", file);
+
+        assertThat(export).contains(origin + "/<hidden>").doesNotContain("tokenIn");
+        assertThat(shell.withInput(export.replace("\"before\"", "\"after\"")).out("definitions import -"))
+                .contains("changes made: 1");
+        assertThat(shell.out("subscription show tokens hook")).contains(url, "after");
+        var moved = shell.withInput(export.replace(origin + "/<hidden>", "http://127.0.0.1:1/<hidden>"));
+        assertThat(moved.runExpecting(2, "definitions import -").err()).contains("export with --secrets");
+
+        shell.out("subscription set tokens hook endpoint=" + origin + "/other");
+        assertThat(shell.out("definitions import", file)).contains("endpoint=").doesNotContain("tokenIn");
+        assertThat(shell.out("subscription show tokens hook")).contains(url);
+        shell.out("subscription delete tokens hook");
+        assertThat(shell.withInput(export)
+                        .runExpecting(2, "definitions import -")
+                        .err())
+                .contains("export with --secrets");
     }
 
     @Test

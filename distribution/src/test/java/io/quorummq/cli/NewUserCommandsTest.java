@@ -56,8 +56,11 @@ final class NewUserCommandsTest {
         shell.out("queue create orders");
         shell.out("credential add orders-app --secret-key=keyOfTheTestUser --send=orders");
 
-        assertThat(runAs("orders-app", "keyOfTheTestUser", "send orders hello").exitCode()).isZero();
-        assertThat(runAs("orders-app", "keyOfTheTestUser", "queue delete orders").err()).contains("deleteDurableQueue");
+        assertThat(runAs("orders-app", "keyOfTheTestUser", "send orders hello").exitCode())
+                .isZero();
+        assertThat(runAs("orders-app", "keyOfTheTestUser", "queue delete orders")
+                        .err())
+                .contains("deleteDurableQueue");
         assertThat(runAs("orders-app", "wrong", "receive orders --follow").err())
                 .contains("the user name or the key is wrong");
         assertThat(shell.out("receive orders --delete")).isEqualTo("hello");

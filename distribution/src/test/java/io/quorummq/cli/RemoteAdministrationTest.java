@@ -69,7 +69,8 @@ final class RemoteAdministrationTest {
     void credentialCommandsPrintTheSameAsWithAnInstanceDirectory() {
         shell.out("credential add o.p@x --secret-key=keyOfTheTestUser --role shop --near orders", url);
         shell.out("credential set o.p@x --secret-key=secondKeyOfTheUser --role=", url);
-        assertThat(shell.out("credential list --keys")).contains("o.p@x secondKeyOfTheUser roles= near=orders older-key=keyOfTheTestUser");
+        assertThat(shell.out("credential list --keys"))
+                .contains("o.p@x secondKeyOfTheUser roles= near=orders older-key=keyOfTheTestUser");
         assertThat(shell.out("credential list", url).lines())
                 .containsExactlyInAnyOrderElementsOf(
                         shell.out("credential list").lines().toList());

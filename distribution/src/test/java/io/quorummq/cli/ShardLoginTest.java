@@ -40,7 +40,8 @@ final class ShardLoginTest {
 
             for (var i = 0; i < clients.size(); i++) {
                 try (var sender = clients.get(i).createConnection("AKIDacme", "keyOfTheTestUser");
-                        var receiver = clients.get((i + 1) % clients.size()).createConnection("AKIDacme", "keyOfTheTestUser")) {
+                        var receiver = clients.get((i + 1) % clients.size())
+                                .createConnection("AKIDacme", "keyOfTheTestUser")) {
                     var sending = sender.createSession(false, Session.AUTO_ACKNOWLEDGE);
                     sending.createProducer(sending.createQueue("acme.orders")).send(sending.createTextMessage("m" + i));
                     var receiving = receiver.createSession(false, Session.AUTO_ACKNOWLEDGE);

@@ -396,7 +396,8 @@ final class SpreadCmqTest {
     @Test
     void temporaryQueueAndConnectionAreFoundOnTheShardOfTheirLogin() throws JMSException {
         var near = new Credential("AKIDnear", "keyOfTheTestUser").withTenant("acme");
-        cluster.command("credential", "add", near.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=acme", "--near=mz");
+        cluster.command(
+                "credential", "add", near.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=acme", "--near=mz");
         try (var home = cluster.amqp("n1", USER);
                 var other = cluster.amqp("n1", near)) {
             home.createSession(false, Session.AUTO_ACKNOWLEDGE);

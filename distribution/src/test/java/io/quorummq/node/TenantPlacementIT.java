@@ -278,7 +278,8 @@ final class TenantPlacementIT {
 
     private Credential credentialOf(String tenant) {
         var credential = new Credential("AKID" + tenant, "keyOfTheTestUser").withTenant(tenant);
-        cluster.command("credential", "add", credential.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=" + tenant);
+        cluster.command(
+                "credential", "add", credential.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=" + tenant);
         return credential;
     }
 

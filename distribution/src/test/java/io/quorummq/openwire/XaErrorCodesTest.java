@@ -52,7 +52,12 @@ final class XaErrorCodesTest {
     static void addUsers() {
         for (var user : List.of(OWNER, OTHER)) {
             var added = InProcessCommand.run(
-                    NODE.home(), "credential", "add", user.secretId(), "--secret-key=keyOfTheTestUser", "--send=xa-heuristic.#");
+                    NODE.home(),
+                    "credential",
+                    "add",
+                    user.secretId(),
+                    "--secret-key=keyOfTheTestUser",
+                    "--send=xa-heuristic.#");
             assertThat(added.exitCode()).as(added.output()).isZero();
         }
     }

@@ -168,10 +168,12 @@ final class RestApiTest {
         call("PATCH /users/app", "{'secretKey': 'secondKeyOfTheUser'}");
         assertThat(call("GET /users/app"))
                 .isEqualTo(Map.of("name", "app", "tenant", "first", "roles", List.of("quorummq-admin"), "keys", 2));
-        assertThat(problem("PATCH /users/app", "{'secretKey': 'thirdKeyOfTheUser'}")).contains("conflict", "two keys");
+        assertThat(problem("PATCH /users/app", "{'secretKey': 'thirdKeyOfTheUser'}"))
+                .contains("conflict", "two keys");
         call("PATCH /users/app", "{'removeOlderKey': true}");
         assertThat(send(user, "GET /queues/own", new byte[0]).statusCode()).isEqualTo(401);
-        assertThat(call("POST /users/app/check-key", "{'secretKey': 'secondKeyOfTheUser'}")).containsEntry("valid", true);
+        assertThat(call("POST /users/app/check-key", "{'secretKey': 'secondKeyOfTheUser'}"))
+                .containsEntry("valid", true);
         assertThat(call("POST /users/app/check-key", "{'secretKey': '%s'}".formatted(key)))
                 .containsEntry("valid", false);
         assertWrittenBack("/users/app", "{'roles': [], 'near': 'own'}");

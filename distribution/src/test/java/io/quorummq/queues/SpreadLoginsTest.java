@@ -89,7 +89,14 @@ final class SpreadLoginsTest {
         cluster.command("credential", "add", "near", "--secret-key=keyOfTheTestUser", ADMIN, "--near=orders");
         cluster.command("credential", "add", "home", "--secret-key=keyOfTheTestUser", ADMIN);
         cluster.command("credential", "add", "acme", "--secret-key=keyOfTheTestUser", ADMIN, "--tenant=acme");
-        cluster.command("credential", "add", "acme-near", "--secret-key=keyOfTheTestUser", ADMIN, "--tenant=acme", "--near=orders");
+        cluster.command(
+                "credential",
+                "add",
+                "acme-near",
+                "--secret-key=keyOfTheTestUser",
+                ADMIN,
+                "--tenant=acme",
+                "--near=orders");
         cluster.command("credential", "add", "sender", "--secret-key=keyOfTheTestUser", "--role=sender");
         for (var client : List.of("core", "openwire")) {
             listen(client, NEAR, "orders-followed-" + client);

@@ -29,7 +29,11 @@ final class InstanceLifecycleIT {
     @Test
     void createdInstanceRunsStopsOnSigtermAndKeepsMessages() throws Exception {
         var launcher = DistributionLauncher.assembled(directory)
-                .with(Map.of("QUORUMMQ_SECRET_ID", "AKIDfromTheEnvironment", "QUORUMMQ_SECRET_KEY", "keyFromTheEnvironment"));
+                .with(Map.of(
+                        "QUORUMMQ_SECRET_ID",
+                        "AKIDfromTheEnvironment",
+                        "QUORUMMQ_SECRET_KEY",
+                        "keyFromTheEnvironment"));
         var instance = directory.resolve("instance of mine");
         var created = launcher.run("create", instance.toString(), "--port-offset", "100");
         assertThat(created.err()).isEmpty();

@@ -158,7 +158,11 @@ final class RunIT {
                             .allSatisfy(line -> assertThat(JsonValues.parse(line.getBytes(UTF_8)))
                                     .containsKeys("@timestamp", "log.level", "message")));
             assertThat(second.err()).contains("\"ERROR\"", "in use by another node");
-            assertThat(log).doesNotContain(CredentialFile.open(fresh.resolve("etc/credential"), System::nanoTime).list().get(0).secretKey());
+            assertThat(log)
+                    .doesNotContain(CredentialFile.open(fresh.resolve("etc/credential"), System::nanoTime)
+                            .list()
+                            .get(0)
+                            .secretKey());
         }
     }
 

@@ -18,8 +18,18 @@ import java.util.function.Function;
 public final class SignatureDiagnostics {
     /** The parameters whose values are logged. Any other may hold a key, a webhook's token or a part of a message. */
     private static final Set<String> SHOWN = Set.of(
-            "Action", "Nonce", "Region", "RequestClient", "SecretId", "SignatureMethod", "Timestamp", "Version",
-            "queueName", "subscriptionName", "tenant", "topicName");
+            "Action",
+            "Nonce",
+            "Region",
+            "RequestClient",
+            "SecretId",
+            "SignatureMethod",
+            "Timestamp",
+            "Version",
+            "queueName",
+            "subscriptionName",
+            "tenant",
+            "topicName");
 
     private final HttpSignature signatures;
 

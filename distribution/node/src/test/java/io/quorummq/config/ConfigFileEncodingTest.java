@@ -35,7 +35,9 @@ final class ConfigFileEncodingTest {
     @BeforeEach
     void makeHome() {
         home = ConfigOverridesTest.createHome(
-                Map.of("QUORUMMQ_SECRET_ID", "AKIDmine", "QUORUMMQ_SECRET_KEY", "keyOfTheTestUser"), directory.resolve("home"), 3);
+                Map.of("QUORUMMQ_SECRET_ID", "AKIDmine", "QUORUMMQ_SECRET_KEY", "keyOfTheTestUser"),
+                directory.resolve("home"),
+                3);
     }
 
     @ParameterizedTest

@@ -91,7 +91,10 @@ public final class DefinitionsCommand implements Runnable {
                             description = "File to create or replace, readable only by its owner; - or omitted:"
                                     + " standard output")
                     Path file,
-            @Option(names = "--secrets", description = "Include the users' secret keys; requires FILE")
+            @Option(
+                            names = "--secrets",
+                            description =
+                                    "Include the users' keys and the paths and queries of webhook URLs; requires FILE")
                     boolean hasSecrets,
             @Option(names = "--no-users", description = "Do not export users") boolean isWithoutUsers,
             @Option(names = "--all-tenants", description = "Export every tenant with its limits; for operators only")

@@ -354,7 +354,8 @@ final class ClusterCommandTest {
                         + "</security-setting></security-settings>"));
         assertThat(run("credential", "add", "jms", "--secret-key=keyOfTheTestUser", "--role=amq", "--role=ops"))
                 .isZero();
-        assertThat(run("credential", "add", "nobody", "--secret-key=keyOfTheTestUser")).isZero();
+        assertThat(run("credential", "add", "nobody", "--secret-key=keyOfTheTestUser"))
+                .isZero();
         assertThat(run("credential", "set", "jms", "--role=ops", "--secret-key=secondKeyOfTheUser"))
                 .isZero();
         assertThat(run("credential", "list")).isZero();
@@ -372,7 +373,8 @@ final class ClusterCommandTest {
 
     @Test
     void rejectsThirdKeyUntilOlderKeyIsRemoved() {
-        assertThat(run("credential", "set", "AKIDseed", "--secret-key=secondKeyOfTheUser")).isZero();
+        assertThat(run("credential", "set", "AKIDseed", "--secret-key=secondKeyOfTheUser"))
+                .isZero();
         assertThat(run("credential", "set", "AKIDseed", "--new-key")).isEqualTo(2);
         assertThat(err.toString()).contains("already has two keys");
 

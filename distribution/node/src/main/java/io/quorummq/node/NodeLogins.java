@@ -56,7 +56,7 @@ final class NodeLogins implements NodeService {
         var enabled = new DirectoryLogins(
                 settings,
                 new JaasDirectory(
-                        domains, settings.timeout(), node.wall(), () -> level.beganAt(FeatureLevel.FOUNDING_LEVEL)),
+                        domains, settings.timeout(), node.wall()),
                 () -> new ConfiguredRoles(JaasDirectory.rolesIn(current.get()).names(), hasSecurityPlugin),
                 credentials,
                 level,

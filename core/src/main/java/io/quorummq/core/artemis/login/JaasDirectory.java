@@ -70,7 +70,6 @@ public final class JaasDirectory implements Directory {
     private final Duration timeout;
     private final InstantSource clock;
     private final boolean needsPasswords;
-    private final BooleanSupplier rejectsForeignIssuer;
     private final Map<LoginModuleEntry, ModuleFactory> factories = new ConcurrentHashMap<>();
 
     /**
@@ -80,20 +79,14 @@ public final class JaasDirectory implements Directory {
      * @throws ConfigurationException if the class of a module cannot be loaded
      */
     public JaasDirectory(JaasDomains domains, Duration timeout) {
-        this(domains, timeout, InstantSource.system(), () -> true);
+        this(domains, timeout, InstantSource.system());
     }
 
-    /**
-     * Creates a directory that caches signing keys by the given clock.
-     *
-     * @param rejectsForeignIssuer whether a discovery document with another issuer fails logins, or only causes a warning
-     */
-    public JaasDirectory(
-            JaasDomains domains, Duration timeout, InstantSource clock, BooleanSupplier rejectsForeignIssuer) {
+    /** Creates a directory that caches signing keys by the given clock. */
+    public JaasDirectory(JaasDomains domains, Duration timeout, InstantSource clock) {
         this.domains = domains;
         this.clock = clock;
         this.timeout = timeout;
-        this.rejectsForeignIssuer = rejectsForeignIssuer;
         var active = domains.modules().stream()
                 .filter(module -> domains.whySkipped(module).isEmpty())
                 .toList();
@@ -200,7 +193,7 @@ public final class JaasDirectory implements Directory {
             options.put("baseDir", module.baseDirectory(domains.home()).toString());
         }
         return RecordingLoginModule.entryFor(
-                () -> factory.create(request, rejectsForeignIssuer), flag, options, onFailure);
+                () -> factory.create(request), flag, options, onFailure);
     }
 
     private boolean wouldSeeToken(LoginModuleEntry ldap, LoginRequest request) {

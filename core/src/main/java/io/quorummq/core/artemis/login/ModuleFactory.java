@@ -35,9 +35,9 @@ final class ModuleFactory {
     }
 
     /** Returns a module for one login. Four of Artemis' modules are replaced with corrected ones. */
-    LoginModule create(LoginRequest request, BooleanSupplier rejectsForeignIssuer) throws ReflectiveOperationException {
+    LoginModule create(LoginRequest request) throws ReflectiveOperationException {
         if (type.equals(OIDCLoginModule.class)) {
-            return new TokenLoginModule(provider(), request, rejectsForeignIssuer);
+            return new TokenLoginModule(provider(), request);
         }
         if (type.equals(LDAPLoginModule.class)) {
             return new LdapLoginModule();

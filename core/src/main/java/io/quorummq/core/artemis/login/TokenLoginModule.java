@@ -41,7 +41,7 @@ import org.apache.activemq.artemis.spi.core.security.jaas.oidc.OIDCSupport.Confi
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs in place of Artemis' {@code OIDCLoginModule}, with the same options. It also checks the issuer, accepts the access
+ * Runs in place of Artemis' {@code OIDCLoginModule}, with the same options but {@code allowPlainJWT}. It also checks the issuer, accepts the access
  * tokens of RFC 9068, does not split a user name at its spaces, and gets its keys from an {@link OidcProvider}.
  */
 final class TokenLoginModule implements LoginModule {
@@ -50,16 +50,14 @@ final class TokenLoginModule implements LoginModule {
 
     private final OidcProvider provider;
     private final LoginRequest request;
-    private final BooleanSupplier rejectsForeignIssuer;
     private Subject subject = new Subject();
     private Map<String, ?> options = Map.of();
     private @Nullable JWT token;
     private JWTClaimsSet claims = new JWTClaimsSet.Builder().build();
 
-    TokenLoginModule(OidcProvider provider, LoginRequest request, BooleanSupplier rejectsForeignIssuer) {
+    TokenLoginModule(OidcProvider provider, LoginRequest request) {
         this.provider = provider;
         this.request = request;
-        this.rejectsForeignIssuer = rejectsForeignIssuer;
     }
 
     @Override
@@ -75,11 +73,10 @@ final class TokenLoginModule implements LoginModule {
         }
         try {
             var parsed = JWTParser.parse(request.password());
-            if (parsed instanceof SignedJWT signed) {
-                checkSignature(signed);
-            } else if (!(parsed instanceof PlainJWT && OIDCSupport.booleanOption(ConfigKey.ALLOW_PLAIN_JWT, options))) {
+            if (!(parsed instanceof SignedJWT signed)) {
                 throw new BadJOSEException("the token is not signed");
             }
+            checkSignature(signed);
             claims = parsed.getJWTClaimsSet();
             checkClaims(typeOf(parsed));
             checkBinding();
@@ -101,12 +98,12 @@ final class TokenLoginModule implements LoginModule {
         var keys = provider.keysFor(new JWKSelector(JWKMatcher.forJWSHeader(signed.getHeader())));
         var processor = new DefaultJWTProcessor<SecurityContext>();
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(algorithm, new ImmutableJWKSet<>(keys.set())));
-        // The type and the claims are checked for signed and unsigned tokens alike.
+        // The type and the claims are checked afterward.
         processor.setJWSTypeVerifier((type, context) -> {});
         processor.setJWTClaimsSetVerifier(null);
         var issuer = processor.process(signed, null).getIssuer();
         var mismatch = provider.mismatchOf(keys.issuer());
-        if (mismatch.isPresent() && rejectsForeignIssuer.getAsBoolean()) {
+        if (mismatch.isPresent()) {
             throw new BadJOSEException(mismatch.get());
         }
         var allowed = provider.allowedIssuers(keys);
@@ -132,9 +129,7 @@ final class TokenLoginModule implements LoginModule {
                 && !options.containsKey(ConfigKey.REQUIRED_CLAIMS.getName())) {
             required.remove("azp");
         }
-        var audience = options.containsKey(ConfigKey.AUDIENCE.getName())
-                ? new HashSet<>(listOption(ConfigKey.AUDIENCE))
-                : null;
+        var audience = new HashSet<>(listOption(ConfigKey.AUDIENCE));
         var verifier = new DefaultJWTClaimsVerifier<SecurityContext>(audience, null, required, null);
         verifier.setMaxClockSkew(OIDCSupport.intOption(ConfigKey.MAX_CLOCK_SKEW_SECONDS, options));
         verifier.verify(claims, null);

@@ -59,7 +59,6 @@ final class TokenLoginTest {
     private volatile List<JWK> published = List.of(FIRST);
     private volatile int status = 200;
     private volatile String issuer = url;
-    private boolean isNewCluster = true;
 
     TokenLoginTest() throws IOException {
         provider.createContext("/", exchange -> {
@@ -163,15 +162,13 @@ final class TokenLoginTest {
     }
 
     @Test
-    void foreignDiscoveryDocumentNeedsAnUpgradedClusterOrTheOption() throws Exception {
+    void foreignDiscoveryDocumentNeedsTheOption() throws Exception {
         issuer = "https://other.example";
         var token = token(FIRST, claims().issuer(issuer));
 
         assertThat(failureOf(directory(""), token)).hasMessageContainingAll("discovery document", issuer);
         assertThat(directory("issuer=\"" + issuer + "\"").authenticate(token).name())
                 .isEqualTo("alice");
-        isNewCluster = false;
-        assertThat(directory("").authenticate(token).name()).isEqualTo("alice");
     }
 
     @Test
@@ -249,7 +246,7 @@ final class TokenLoginTest {
                 etc.resolve("broker.xml"),
                 "<configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'/></configuration>");
         var domains = new JaasDomains(BrokerConfiguration.read(brokerXml, home), home);
-        return new JaasDirectory(domains, Duration.ofSeconds(1), now::get, () -> isNewCluster);
+        return new JaasDirectory(domains, Duration.ofSeconds(1), now::get);
     }
 
     private void advance(Duration time) {

@@ -216,7 +216,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} cannot open its JMS or AMQP port'
-          description: 'A port is in use, or a key store cannot be loaded. Run "quorummq cluster status" to see the cause.'
+          description: 'A port is in use. Run "quorummq cluster status" to see the cause.'
       - alert: QuorumMQRelayBlocked
         expr: quorummq_gateway_relay_blocked > 0
         for: 15m

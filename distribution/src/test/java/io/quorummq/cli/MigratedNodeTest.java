@@ -8,30 +8,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.config.ArtemisInstance;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
-import io.quorummq.node.Node;
 import io.quorummq.queues.TestNode;
 import io.quorummq.system.TestKeyStore;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
-import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.apache.logging.log4j.Level;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.core.Logger;
-import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.apache.qpid.jms.JmsConnectionFactory;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that a migrated node accepts the same users as Artemis did, with the same permissions and encryption. */
-@Isolated("reads the log")
 final class MigratedNodeTest {
-    private static final String OVERRIDE = "brokerconfig.connectionTtlCheckInterval";
     private static final String PROPERTIES = """
             securityRoles."#".readers.browse=true
             addressConfigurations.orders.routingTypes=ANYCAST
@@ -42,13 +30,8 @@ final class MigratedNodeTest {
             persistenceEnabled=false
             """;
 
-    @AfterEach
-    void removeOverride() {
-        System.clearProperty(OVERRIDE);
-    }
-
     @Test
-    void propertiesAndLoginModulesApplyUnlessInstanceHasNotOptedIn(@TempDir Path directory) throws Exception {
+    void propertiesAndLoginModulesApply(@TempDir Path directory) throws Exception {
         var old = new ArtemisFixture(directory.resolve("old"))
                 .with("etc/broker.properties", PROPERTIES)
                 .with("etc/login.config", "activemq {" + filesModule("required", "real") + "};")
@@ -77,43 +60,6 @@ final class MigratedNodeTest {
             }
             assertThatThrownBy(() -> connect(tls, "admin", "admin")).isInstanceOf(JMSSecurityRuntimeException.class);
             assertThatThrownBy(() -> connect(plain, "reader", "readerSecret")).isInstanceOf(JMSRuntimeException.class);
-
-            // Simulate an instance left by an earlier version, with configuration errors that never prevented a start.
-            Files.delete(node.home().etc().resolve("broker.properties.enabled"));
-            Files.writeString(node.home().etc().resolve("login.config"), "not a login configuration");
-            Files.writeString(
-                    node.home().brokerXml(),
-                    Files.readString(node.home().brokerXml())
-                            .replace("protocols=AMQP", "sslEnabled=yes;protocols=AMQP"));
-            System.setProperty(OVERRIDE, "2000");
-            assertThat(warningsOfRestart(node))
-                    .contains(
-                            node.home().etc().resolve("broker.properties") + " is ignored",
-                            "sslEnabled is 'yes'",
-                            "system property " + OVERRIDE,
-                            "login.config cannot be parsed");
-
-            try (var reader = connect(plain, "reader", "readerSecret")) {
-                assertThat(reader.createConsumer(reader.createQueue("orders")).receiveBody(String.class, 30_000))
-                        .isEqualTo("first");
-            }
-        }
-    }
-
-    private static String warningsOfRestart(TestNode node) {
-        var text = new StringWriter();
-        var appender =
-                WriterAppender.newBuilder().setName("restart").setTarget(text).build();
-        var logger = (Logger) LogManager.getLogger(Node.class);
-        appender.start();
-        logger.addAppender(appender);
-        logger.setLevel(Level.WARN);
-        try {
-            node.restartAfter(Duration.ZERO);
-            return text.toString();
-        } finally {
-            logger.removeAppender(appender);
-            logger.setLevel(null);
         }
     }
 

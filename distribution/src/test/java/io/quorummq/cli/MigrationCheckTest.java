@@ -171,12 +171,12 @@ final class MigrationCheckTest {
                                                                   | brokerconfig.clusterPassword
             <system-property-prefix>own.</system-property-prefix> | own.clusterPassword
             """)
-    void aSystemPropertyThatOverridesTheConfigurationIsAWarning(String element, String name) {
+    void aSystemPropertyThatOverridesTheConfigurationIsAnError(String element, String name) {
         old.withCore((element == null ? "" : element) + PERMISSIONS).migrateTo(created);
         System.setProperty(name, "topSecret");
         try {
-            assertThat(created.check(0))
-                    .contains("warning: system property " + name + ": ", "not enforced", "etc/broker.properties")
+            assertThat(created.check(CliErrorHandler.USAGE))
+                    .contains("fault: system property " + name + ": ", "not be enforced", "etc/broker.properties")
                     .doesNotContain("Secret");
         } finally {
             System.clearProperty(name);
@@ -274,7 +274,8 @@ final class MigrationCheckTest {
                 created.directory().resolve("etc/credential"),
                 "admin admin roles=amq\napp appSecret roles=boss\nrenewed new roles=\n",
                 StandardOpenOption.APPEND);
-        assertThat(created.check(0)).containsPattern("warning: .*no login.config to verify .*: admin, app");
+        assertThat(created.check(CliErrorHandler.USAGE))
+                .containsPattern("fault: .*no login.config to verify .*: admin, app");
 
         created.with("etc/login.config", "activemq {" + filesModule("required", "real") + "};");
 

@@ -139,6 +139,7 @@ final class PermissionsTest {
             var hash = PasswordMaskingUtil.getHashProcessor().hash(KEY);
             Files.writeString(etc.resolve("artemis-users.properties"), "AKIDmoved = " + hash);
             Files.writeString(etc.resolve("artemis-roles.properties"), "reader = AKIDmoved");
+            Files.writeString(etc.resolve("user-import.enabled"), "");
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.tls;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -61,10 +62,10 @@ final class ClusterTlsReloadTest {
         Files.write(keyStore(0), first.keyStore());
         Files.write(keyStore(1), first.keyStore());
         Files.write(keyStore(2), first.keyStore("server", "otherSecret"));
+        assertThatThrownBy(() -> new Node(homes.get(2), InstantSource.system(), random).close())
+                .hasMessageMatching(".*" + CAUSE);
+        Files.write(keyStore(2), first.keyStore());
         start();
-        awaitStatus(status -> assertThat(status).containsPattern("n3 .*cannot serve JMS and AMQP: " + CAUSE));
-        await().atMost(PATIENCE).until(nodes.get(2)::isReady);
-        assertThat(health(2, "ready")).isEqualTo(503);
 
         var renewed = List.of(authority.issue(), authority.issue(), authority.issue());
         for (var i = 0; i < 3; i++) {

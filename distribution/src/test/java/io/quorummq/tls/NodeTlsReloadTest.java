@@ -85,7 +85,8 @@ final class NodeTlsReloadTest {
 
         assertThatThrownBy(() -> new TestNode(directory, xml -> withTlsAcceptor(xml, store)).close())
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessage("acceptor 'amqp': cannot load keyStorePath %s: keystore password was incorrect", store);
+                .hasMessageEndingWith(
+                        "acceptor 'amqp': cannot load keyStorePath %s: keystore password was incorrect", store);
     }
 
     static String withTlsAcceptor(String xml, Path store) {

@@ -128,10 +128,7 @@ record UserFiles(Path users, Path roles) {
         }
     }
 
-    /**
-     * Reports an error in a file. An error in a file with a default name prevents startup. An error in any other file
-     * must not, because earlier versions start without reading that file.
-     */
+    /** Reports an error in a file. With one in a file of a default name, no users are read at all. */
     private static void reject(Path file, ConfigurationException fault, Consumer<ConfigFinding> findings) {
         if (file.endsWith(USUAL_USERS) || file.endsWith(USUAL_ROLES)) {
             throw fault;

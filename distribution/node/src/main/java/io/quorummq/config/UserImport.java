@@ -38,7 +38,7 @@ public record UserImport(InstanceDirectory home, Supplier<String> credentials) {
     }
 
     /** Returns whether this is an instance of Artemis, or one that {@code create --from} has made from it. */
-    private boolean isFromArtemis() {
+    boolean isFromArtemis() {
         return !Files.exists(home.cluster()) || Files.exists(home.etc().resolve(MARKER));
     }
 

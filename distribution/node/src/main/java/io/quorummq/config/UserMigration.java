@@ -88,10 +88,7 @@ public final class UserMigration {
                     usual.users() + ": its users are not imported, because no active login module names this file"));
         }
         if (modules.state() == LoginModules.State.ABSENT && !users.isEmpty()) {
-            findings.add(ConfigFinding.warning(usual.users()
-                    + ": there is no login.config to verify that Artemis accepted"
-                    + " these users: " + names(users.keySet()) + ". Copy login.config and bootstrap.xml of the Artemis"
-                    + " instance to " + home.etc() + " and run 'quorummq check'"));
+            findings.add(unverified(usual));
         }
         if (modules.state() != LoginModules.State.UNREADABLE) {
             findings.addAll(importedWrongly(usual));
@@ -102,6 +99,16 @@ public final class UserMigration {
                     + " unrestricted access: " + names(users.keySet())));
         }
         return findings;
+    }
+
+    /** Only {@code create --from} can know that the Artemis instance had no login configuration either. */
+    private ConfigFinding unverified(UserFiles usual) {
+        var text = usual.users() + ": there is no login.config to verify that Artemis accepted these users: "
+                + names(users.keySet()) + ". Copy login.config and bootstrap.xml of the Artemis instance to "
+                + home.etc() + " and run 'quorummq check'";
+        return UserImport.of(home).isFromArtemis()
+                ? ConfigFinding.warning(text)
+                : ConfigFinding.error(text + ", or review the users yourself and remove this file");
     }
 
     private List<ConfigFinding> reviewMembers(Entry role) {
@@ -156,7 +163,8 @@ public final class UserMigration {
         if (active == null || !accepts(active, line.value())) {
             return Stream.of(
                     ConfigFinding.error(line.place() + ": user " + name + " was imported and can log in, although"
-                            + " Artemis did not accept this login. Run 'quorummq credential remove " + name + "'"));
+                            + " Artemis did not accept this login. Run 'quorummq credential remove " + name
+                            + "', and delete this line"));
         }
         return usualRoles.stream()
                 .filter(role -> UserFiles.members(role).contains(name))
@@ -164,7 +172,7 @@ public final class UserMigration {
                 .map(role ->
                         ConfigFinding.error(role.place() + ": user " + name + " was imported with role " + role.name()
                                 + ", which Artemis did not grant. Change it with 'quorummq credential set " + name
-                                + " --role ROLE'"));
+                                + " --role ROLE', and remove the user from this line"));
     }
 
     private static boolean hasRole(Credential credential, String role) {

@@ -73,7 +73,11 @@ public final class InstanceValidator {
      * number.
      */
     public List<String> errors() {
-        return List.copyOf(faults);
+        var others = report().stream()
+                .filter(ConfigFinding::isError)
+                .map(ConfigFinding::text)
+                .filter(text -> faults.stream().noneMatch(text::startsWith));
+        return Stream.concat(faults.stream(), others).toList();
     }
 
     /** Returns all findings, including the {@link #errors()}, with the most severe last. */
@@ -112,16 +116,25 @@ public final class InstanceValidator {
         return report;
     }
 
-    /** Returns the findings that a starting node logs as warnings. */
-    static List<ConfigFinding> findingsAtStart(
+    /**
+     * Reviews the configuration with which a node is about to start, and returns the warnings to log.
+     *
+     * @throws ConfigurationException if {@link #report()} would have an error
+     */
+    static List<ConfigFinding> requireNoErrors(
             InstanceDirectory home, BrokerConfiguration configuration, SecureRandom random) {
+        requireUsable(configuration);
         var hasExternalLogins = NodeLogins.settingsOf(configuration).isEnabled();
         var ofUsers = new UserMigration(home, random, hasExternalLogins)
                 .findings(configuration.hasPermissions(), hasExternalLogins);
-        return Stream.concat(
+        var findings = Stream.concat(
                         configuration.findings().stream(),
                         ofUsers.stream().filter(finding -> finding.severity() != ConfigFinding.Severity.IGNORED))
                 .toList();
+        findings.stream().filter(ConfigFinding::isError).findFirst().ifPresent(error -> {
+            throw new ConfigurationException(error.text());
+        });
+        return findings;
     }
 
     private void readBroker() {
@@ -179,10 +192,11 @@ public final class InstanceValidator {
 
     /** Returns the startup error with the location of the offending setting added, if it can be determined. */
     ConfigurationException withLocation(ConfigurationException rejection) {
-        if (faults.isEmpty()) {
+        var errors = errors();
+        if (errors.isEmpty()) {
             return rejection;
         }
-        var others = faults.size() == 1 ? "" : "; 'quorummq check' lists " + (faults.size() - 1) + " more";
-        return new ConfigurationException(faults.get(0) + others, rejection);
+        var others = errors.size() == 1 ? "" : "; 'quorummq check' lists " + (errors.size() - 1) + " more";
+        return new ConfigurationException(errors.get(0) + others, rejection);
     }
 }

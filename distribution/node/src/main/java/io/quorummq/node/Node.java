@@ -65,7 +65,8 @@ public final class Node implements AutoCloseable {
         var lock = InstanceDirectoryLock.of(home);
         try {
             configuration = BrokerConfiguration.read(home.brokerXml(), home.directory());
-            InstanceValidator.requireUsable(configuration);
+            InstanceValidator.requireNoErrors(home, configuration, random)
+                    .forEach(finding -> LOG.warn("{}", finding.text()));
             configuration.warnings().forEach(warning -> LOG.warn("{}: {}", configuration.file(), warning));
             deleteFilesInTransit(home);
             var budget = MemoryBudget.ofThisProcess();
@@ -73,9 +74,6 @@ public final class Node implements AutoCloseable {
             var resources = NodeResources.of(home, configuration, budget, alarm, wall, random);
             assembly = new NodeAssembly(resources, lock, new NodeHealth());
             resources.plugins().warnings().forEach(warning -> LOG.warn("{}", warning));
-            InstanceValidator.findingsAtStart(home, configuration, random)
-                    .forEach(finding -> LOG.warn("{}", finding.text()));
-
         } catch (RuntimeException e) {
             lock.close();
             throw e instanceof ConfigurationException rejection
@@ -222,8 +220,7 @@ public final class Node implements AutoCloseable {
     private final class NodeHealth implements Health {
         @Override
         public boolean isReady() {
-            // Keeps a load balancer and a rolling update away from a node that rejects its TLS clients.
-            return Node.this.isReady() && assembly.tls().loadFailures().isEmpty();
+            return Node.this.isReady();
         }
 
         @Override

@@ -466,10 +466,6 @@ final class NodeAssembly {
         return admin.server();
     }
 
-    TlsMonitor tls() {
-        return tls;
-    }
-
     PrimarySite site() {
         return site;
     }

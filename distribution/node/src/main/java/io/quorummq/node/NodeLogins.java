@@ -8,7 +8,6 @@ import io.quorummq.config.UserImport;
 import io.quorummq.control.metadata.ClusterCredentials;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.service.NodeService;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.login.JaasDirectory;
@@ -55,8 +54,7 @@ final class NodeLogins implements NodeService {
         var hasSecurityPlugin = JaasDirectory.rolesIn(configuration).isOpenEnded();
         var enabled = new DirectoryLogins(
                 settings,
-                new JaasDirectory(
-                        domains, settings.timeout(), node.wall()),
+                new JaasDirectory(domains, settings.timeout(), node.wall()),
                 () -> new ConfiguredRoles(JaasDirectory.rolesIn(current.get()).names(), hasSecurityPlugin),
                 credentials,
                 level,

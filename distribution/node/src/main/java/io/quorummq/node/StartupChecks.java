@@ -18,8 +18,8 @@ record StartupChecks(NodeResources node, TlsMonitor tls, ReplicatedLayout layout
     public void start() {
         AcceptorPortChecks.requireFree(node.configuration());
         var cluster = node.cluster();
-        // A member of a cluster starts without its TLS files, because the others may need its vote.
-        if (cluster.others().isEmpty() && !tls.loadFailures().isEmpty()) {
+        // The files can have changed since they were validated.
+        if (!tls.loadFailures().isEmpty()) {
             throw new ConfigurationException(String.join("; ", tls.loadFailures()));
         }
         var shardCount =

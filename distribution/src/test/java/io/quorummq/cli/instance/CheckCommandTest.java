@@ -223,15 +223,15 @@ final class CheckCommandTest {
     }
 
     @Test
-    void warnsThatASecondElementOfAPluginIsIgnored() throws IOException {
+    void secondElementOfAPluginIsAnError() throws IOException {
         var home = directory.resolve("home");
         assertThat(run("create", home.toString())).isZero();
         var file = home.resolve("etc/broker.xml");
         var second = "<broker-plugin class-name='io.quorummq.rest.CmqBridge'/></broker-plugins>";
         Files.writeString(file, Files.readString(file).replace("</broker-plugins>", second));
 
-        assertThat(run("check", home.toString())).isZero();
+        assertThat(run("check", home.toString())).isEqualTo(2);
 
-        assertThat(out.toString()).contains("only the first <broker-plugin> of io.quorummq.rest.CmqBridge is used");
+        assertThat(out.toString()).contains("io.quorummq.rest.CmqBridge has more than one <broker-plugin>");
     }
 }

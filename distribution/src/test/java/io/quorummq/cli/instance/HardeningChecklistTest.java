@@ -94,7 +94,9 @@ final class HardeningChecklistTest {
             case NODE_TLS -> () -> edit(home.cluster(), "(node\\.n3 *= *)127.0.0.1", "$1node3.example");
             case PRIVATE_METRICS -> () -> brokerXml.replace("admin.host:127.0.0.1", "admin.host:0.0.0.0");
             case OPENWIRE -> () -> addAcceptor("tcp://0.0.0.0:61617?sslEnabled=true");
-            case TRUSTED_PROXIES -> () -> addAcceptor("tcp://127.0.0.1:5673?protocols=AMQP;proxyProtocolEnabled=true");
+            case TRUSTED_PROXIES ->
+                () -> addAcceptor(
+                        "tcp://127.0.0.1:5673?protocols=AMQP;proxyProtocolEnabled=true;proxyProtocolTrustedSources=0.0.0.0/0");
             case BROKER_TLS -> () -> addConnector("tcp://other.example:61617?sslEnabled=true;trustAll=true");
             case PUSH_NETWORKS ->
                 () -> brokerXml.replace("push.allowed.networks:", "push.allowed.networks:127.0.0.0/8");

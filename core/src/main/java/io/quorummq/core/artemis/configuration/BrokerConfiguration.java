@@ -405,8 +405,8 @@ public final class BrokerConfiguration {
                 .map(Object::getClass)
                 .filter(plugin -> !seen.add(plugin))
                 .distinct()
-                .map(plugin -> ConfigFinding.warning(file() + ": only the first <broker-plugin> of " + plugin.getName()
-                        + " is used; move the properties of the others into it"))
+                .map(plugin -> ConfigFinding.error(file() + ": " + plugin.getName()
+                        + " has more than one <broker-plugin>; move all of its properties into the first"))
                 .toList();
     }
 

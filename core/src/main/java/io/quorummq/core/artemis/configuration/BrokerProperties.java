@@ -32,6 +32,7 @@ public final class BrokerProperties {
 
     private static final String LOGIN_MODULES = "jaasconfigs";
     private static final Pattern ROOT = Pattern.compile("\\w+");
+    private static final Pattern SECURITY_ROOT = Pattern.compile("securityrole|securitysetting|" + LOGIN_MODULES);
     private static final Pattern ACCEPTOR_PORT = Pattern.compile("acceptorConfigurations\\..*\\.params\\.port");
     private static final Pattern PERMISSION = Pattern.compile("securityRoles\\..*\\.[a-zA-Z]+");
     private static final Pattern PERMISSION_VALUE = Pattern.compile("(?i)\\s*(true|false|yes|no|y|n|on|off|1|0|-)\\s*");
@@ -56,8 +57,10 @@ public final class BrokerProperties {
 
     private final Path file;
     private final List<Entry> entries;
+    private final List<ConfigFinding> ofDisabledFile;
 
-    private BrokerProperties(Path file, List<Entry> entries) {
+    private BrokerProperties(Path file, List<Entry> entries, List<ConfigFinding> ofDisabledFile) {
+        this.ofDisabledFile = ofDisabledFile;
         this.file = file;
         this.entries = List.copyOf(entries);
     }
@@ -70,7 +73,8 @@ public final class BrokerProperties {
     public static BrokerProperties beside(Path brokerXml, Path home) {
         var file = brokerXml.resolveSibling(FILE);
         if (!isEnabled(file)) {
-            return new BrokerProperties(file, List.of());
+            return new BrokerProperties(
+                    file, List.of(), Files.exists(file) ? List.of(reviewDisabled(file)) : List.of());
         }
         var placeholders = new Placeholders(home);
         return new BrokerProperties(
@@ -78,7 +82,32 @@ public final class BrokerProperties {
                 PropertiesFile.read(file).stream()
                         .map(entry -> new Entry(
                                 file, entry.line(), placeholders.fill(entry.name()), placeholders.fill(entry.value())))
-                        .toList());
+                        .toList(),
+                List.of());
+    }
+
+    /** A file that is not applied is an error if its author relies on it for security. */
+    private static ConfigFinding reviewDisabled(Path file) {
+        var remedy = ". To apply it, create the empty file " + file.resolveSibling(OPT_IN)
+                + " on every node and run 'quorummq check'. Otherwise remove it";
+        try {
+            return PropertiesFile.read(file).stream()
+                    .filter(BrokerProperties::isAboutSecurity)
+                    .findFirst()
+                    .map(entry -> ConfigFinding.error(describe(
+                            entry, "this security setting has no effect, because the file is ignored" + remedy)))
+                    .orElseGet(() -> ConfigFinding.warning(file + " is ignored" + remedy));
+        } catch (ConfigurationException e) {
+            return ConfigFinding.error(
+                    e.getMessage() + "; the file is ignored, and may have security settings" + remedy);
+        }
+    }
+
+    private static boolean isAboutSecurity(Entry entry) {
+        var name = entry.name();
+        return SECURITY_ROOT.matcher(root(name)).lookingAt()
+                || TlsOptions.isAboutTls(name.substring(name.lastIndexOf('.') + 1))
+                || entry.value().toLowerCase(Locale.ROOT).contains("sslenabled");
     }
 
     /**
@@ -101,7 +130,7 @@ public final class BrokerProperties {
 
     /** Returns a copy that has only the given entries. */
     public BrokerProperties limitedTo(List<Entry> some) {
-        return new BrokerProperties(file, some);
+        return new BrokerProperties(file, some, ofDisabledFile);
     }
 
     /** Returns a copy without the given entry. */
@@ -132,13 +161,7 @@ public final class BrokerProperties {
      * @throws ConfigurationException if a masked password cannot be decoded
      */
     public List<ConfigFinding> applyTo(ConfigurationImpl artemis) {
-        if (Files.exists(file) && !isEnabled(file)) {
-            return List.of(ConfigFinding.warning(file
-                    + " is ignored, including its permissions and TLS settings. To apply"
-                    + " it, create the empty file " + file.resolveSibling(OPT_IN) + " on every node, run 'quorummq"
-                    + " check' and restart"));
-        }
-        var findings = new ArrayList<ConfigFinding>();
+        var findings = new ArrayList<>(ofDisabledFile);
         for (var entry : entries) {
             reportableSetting(entry)
                     .filter(unsupported -> !unsupported.isRefused())

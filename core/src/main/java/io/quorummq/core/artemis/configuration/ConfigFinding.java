@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.configuration;
 
 /**
- * A configuration issue that the operator should know about but that does not prevent the node from starting.
+ * A configuration issue that the operator should know about.
  *
  * @param text a single line that starts with the file and, if known, the line number
  */
@@ -13,7 +13,7 @@ public record ConfigFinding(Severity severity, String text) {
         IGNORED("passed over"),
         /** Something that may be intended, and should be reviewed. */
         WARNING("warning"),
-        /** An error, such as a misspelled option. It makes {@code quorummq check} fail. */
+        /** An error, such as a misspelled option. It fails {@code quorummq check} and prevents the start. */
         ERROR("fault");
 
         private final String label;

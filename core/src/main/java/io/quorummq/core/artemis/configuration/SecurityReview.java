@@ -100,16 +100,9 @@ public final class SecurityReview {
 
     private void proxyOptions(Transport transport, TransportConfiguration acceptor) {
         var option = TrustedProxies.OPTION;
-        var hasList = acceptor.getCombinedParams().containsKey(option);
         try {
-            var isEnabled = TrustedProxies.of(acceptor).isPresent();
-            if (isEnabled && !hasList) {
-                findings.add(ConfigFinding.warning(describe(
-                        transport,
-                        TransportConstants.PROXY_PROTOCOL_ENABLED_PROP_NAME,
-                        "every client that reaches this port can claim any address; list the load balancers in "
-                                + option)));
-            } else if (hasList && !isEnabled) {
+            if (TrustedProxies.of(acceptor).isEmpty()
+                    && acceptor.getCombinedParams().containsKey(option)) {
                 findings.add(ConfigFinding.error(
                         describe(transport, option, option + " has no effect without proxyProtocolEnabled=true")));
             }

@@ -72,7 +72,7 @@ final class TlsOptions {
                         .orElse("TLS is configured with sslEnabled, keyStorePath and keyStorePassword"));
     }
 
-    private static boolean isAboutTls(String option) {
+    static boolean isAboutTls(String option) {
         return ABOUT_TLS.matcher(option).find();
     }
 

@@ -31,11 +31,12 @@ public final class TrustSettings {
         return !ActiveMQDefaultConfiguration.getDefaultClusterPassword().equals(artemis.getClusterPassword());
     }
 
-    /** Returns the names of the acceptors that accept a header of the PROXY protocol without a list of sources. */
+    /** Returns the names of the acceptors that accept a header of the PROXY protocol from every source. */
     public List<String> acceptorsTrustingEveryProxy() {
         return artemis.getAcceptorConfigurations().stream()
-                .filter(acceptor -> !acceptor.getCombinedParams().containsKey(TrustedProxies.OPTION)
-                        && TrustedProxies.of(acceptor).isPresent())
+                .filter(acceptor -> TrustedProxies.of(acceptor)
+                        .filter(TrustedProxies::includeEverySource)
+                        .isPresent())
                 .map(TransportConfiguration::getName)
                 .toList();
     }

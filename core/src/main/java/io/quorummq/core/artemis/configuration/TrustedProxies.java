@@ -13,10 +13,8 @@ import org.apache.activemq.artemis.utils.ConfigurationHelper;
 
 /** The source addresses from which an acceptor expects a header of the PROXY protocol. */
 public final class TrustedProxies {
-    /** The acceptor option that lists the addresses and CIDR ranges. Without it, every source is trusted. */
+    /** The acceptor option that lists the addresses and CIDR ranges. */
     public static final String OPTION = "proxyProtocolTrustedSources";
-
-    private static final List<String> EVERY_SOURCE = List.of("0.0.0.0/0", "::/0");
 
     private final List<Range> ranges;
 
@@ -27,7 +25,7 @@ public final class TrustedProxies {
     /**
      * Returns the trusted sources, or empty if the acceptor does not enable the PROXY protocol.
      *
-     * @throws ConfigurationException if the list is invalid
+     * @throws ConfigurationException if the list is missing or invalid
      */
     public static Optional<TrustedProxies> of(TransportConfiguration acceptor) {
         if (!ConfigurationHelper.getBooleanProperty(
@@ -35,7 +33,12 @@ public final class TrustedProxies {
             return Optional.empty();
         }
         var listed = acceptor.getCombinedParams().get(OPTION);
-        var entries = listed == null ? EVERY_SOURCE : List.of(listed.toString().split(",", -1));
+        if (listed == null) {
+            throw new ConfigurationException("acceptor '" + acceptor.getName() + "': " + OPTION
+                    + " is missing, so every client could claim any address; list the load balancers, such as"
+                    + " 10.0.0.5,10.1.0.0/16");
+        }
+        var entries = List.of(listed.toString().split(",", -1));
         return Optional.of(new TrustedProxies(entries.stream()
                 .map(entry -> Range.parse(entry.strip())
                         .orElseThrow(() -> new ConfigurationException("acceptor '" + acceptor.getName() + "': " + OPTION
@@ -47,6 +50,11 @@ public final class TrustedProxies {
     public boolean include(InetAddress source) {
         var bytes = source.getAddress();
         return ranges.stream().anyMatch(range -> range.contains(bytes));
+    }
+
+    /** Returns whether a range has all addresses of its IP version. */
+    boolean includeEverySource() {
+        return ranges.stream().anyMatch(range -> range.hostBits == range.addressBytes * Byte.SIZE);
     }
 
     private record Range(int addressBytes, int hostBits, BigInteger network) {

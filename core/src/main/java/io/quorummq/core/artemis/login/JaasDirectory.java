@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.naming.AuthenticationException;
@@ -192,8 +191,7 @@ public final class JaasDirectory implements Directory {
             // Artemis' modules would look for their files beside the process-wide login.config.
             options.put("baseDir", module.baseDirectory(domains.home()).toString());
         }
-        return RecordingLoginModule.entryFor(
-                () -> factory.create(request), flag, options, onFailure);
+        return RecordingLoginModule.entryFor(() -> factory.create(request), flag, options, onFailure);
     }
 
     private boolean wouldSeeToken(LoginModuleEntry ldap, LoginRequest request) {

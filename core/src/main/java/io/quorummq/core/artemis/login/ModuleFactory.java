@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.login;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.plugin.ExtensionProxy;
 import java.time.InstantSource;
-import java.util.function.BooleanSupplier;
 import javax.security.auth.spi.LoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.LDAPLoginModule;
 import org.apache.activemq.artemis.spi.core.security.jaas.OIDCLoginModule;

@@ -66,8 +66,8 @@ final class TrustedProxiesTest {
         assertThat(read(ENABLED).findings())
                 .singleElement()
                 .asString()
-                .startsWith("warning")
-                .contains("can claim any address", "proxyProtocolTrustedSources");
+                .startsWith("fault")
+                .contains("could claim any address", "proxyProtocolTrustedSources");
         assertThat(read(LIST + "10.0.0.5").findings())
                 .singleElement()
                 .asString()

@@ -118,7 +118,7 @@ final class GatewayIdentityTest {
                                 + acceptor("mutual", tls + "needClientAuth=true")
                                 + acceptor("proxy", trusted + "protocols=STOMP")
                                 + acceptor("proxy-tls", trusted + tls + "needClientAuth=true")
-                                + acceptor("any-proxy", proxy + "protocols=STOMP")
+                                + acceptor("any-proxy", proxy + "proxyProtocolTrustedSources=0.0.0.0/0;protocols=STOMP")
                                 + acceptor("other-proxy", proxy + "proxyProtocolTrustedSources=127.0.0.2/31"))
                 .serve();
         APPENDER.start();

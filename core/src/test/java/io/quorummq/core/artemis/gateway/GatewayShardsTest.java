@@ -85,7 +85,7 @@ final class GatewayShardsTest {
                 home,
                 acceptor(
                         "tls", "sslEnabled=true;keyStorePath=" + store + ";keyStorePassword=" + TestAuthority.PASSWORD),
-                acceptor("proxy", "proxyProtocolEnabled=true"),
+                acceptor("proxy", "proxyProtocolEnabled=true;proxyProtocolTrustedSources=127.0.0.1"),
                 acceptor("amqp", "protocols=AMQP;saslMechanisms=PLAIN;webSocketCompressionSupported=true"));
     }
 

@@ -95,7 +95,7 @@ final class NetworkExposure {
     Stream<String> unrestrictedProxies() {
         return new TrustSettings(configuration)
                 .acceptorsTrustingEveryProxy().stream()
-                        .map(name -> "acceptor '" + name + "' has no " + TrustedProxies.OPTION);
+                        .map(name -> "acceptor '" + name + "' has every address in " + TrustedProxies.OPTION);
     }
 
     Stream<String> unverifiedBrokers() {

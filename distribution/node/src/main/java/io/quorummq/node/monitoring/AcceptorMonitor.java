@@ -11,13 +11,12 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.gateway.Gateway;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Monitors whether this node can listen on the ports of its acceptors. Another program can take a port while the gateway
- * is closed, and a key store may be unusable when the node starts.
+ * is closed.
  */
 public final class AcceptorMonitor implements NodeService {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorMonitor.class);
@@ -45,8 +44,7 @@ public final class AcceptorMonitor implements NodeService {
 
     /** Checks the acceptors and logs any change. */
     public synchronized void check() {
-        var unloaded = gateway.tls().stream().flatMap(tls -> tls.reloader().loadFailure().stream());
-        var now = Stream.concat(unloaded, takenPorts().stream()).toList();
+        var now = takenPorts();
         if (!now.equals(blocked)) {
             blocked = now;
             problem()
@@ -60,7 +58,7 @@ public final class AcceptorMonitor implements NodeService {
      * Checks the acceptors now. A node that cannot open one must not serve as the leader, because the other nodes may be
      * unable to relay to it, and then no node would serve that acceptor.
      *
-     * @throws ConfigurationException if a port cannot be bound or a key store has never been loaded
+     * @throws ConfigurationException if a port cannot be bound
      */
     public synchronized void requireUsable() {
         check();

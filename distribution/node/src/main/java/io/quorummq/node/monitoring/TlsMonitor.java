@@ -107,9 +107,8 @@ public final class TlsMonitor implements NodeService {
             expiry.logIfDue();
         }
 
-        /** Omits files that have never been loaded, which {@link AcceptorMonitor} reports. */
         Optional<String> failure() {
-            return tls.current().flatMap(inUse -> tls.failure()).map(reason -> tls.name() + ": " + reason);
+            return tls.failure().map(reason -> tls.name() + ": " + reason);
         }
     }
 }

@@ -71,6 +71,23 @@ class BadInputIT {
     }
 
     @Test
+    void invalidLoggingConfigurationPreventsTheStart() throws Exception {
+        var file = home.resolve("etc/log4j2.properties");
+        var good = Files.readString(file);
+        Files.writeString(file, good.replace("trail.type = RollingFile", "trail.type = RolingFile"));
+        try {
+            var words = new ArrayList<>(List.of("run", "--home", home.toString()));
+            words.addAll(DistributionLauncher.freePorts());
+            var outcome = DistributionLauncher.assembled(directory).run(words.toArray(String[]::new));
+
+            assertThat(outcome.exitCode()).isEqualTo(2);
+            assertThat(outcome.err()).contains("appender.trail.type is 'RolingFile'");
+        } finally {
+            Files.writeString(file, good);
+        }
+    }
+
+    @Test
     void unwritableInstanceDirectoryIsRejected() throws Exception {
         assertStartRejected(Path.of("/proc/quorummq-home"), "/proc/quorummq-home");
         assertStartRejected(

@@ -19,7 +19,7 @@ public record InstallationDirectory(Path directory) {
     }
 
     /** Returns the path of a template for the etc/ directory of a new instance. */
-    Path template(String name) {
+    public Path template(String name) {
         return directory.resolve("etc").resolve(name);
     }
 }

@@ -12,26 +12,57 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 
-/** Reads an instance's logging configuration in any encoding of {@link TextFile}, and applies the log format to it. */
+/** Reads an instance's logging configuration in any encoding of {@link TextFile}, and applies the log format and the default audit log to it. */
 final class LogConfigFile {
+    private static final String AUDIT_LOGGER = "io.quorummq.audit";
+    private static final Pattern AUDIT_KEY = Pattern.compile("(appender|logger)\\.trail\\.");
+
     private LogConfigFile() {}
 
-    /** Returns the configuration for Log4j, or empty if Log4j can read the file itself or report why it cannot. */
-    static Optional<ConfigurationSource> converted(Path file, LogFormat format) {
+    /**
+     * Returns the configuration for Log4j, or empty if Log4j can read the file itself or report why it cannot.
+     *
+     * @param defaults the installation's configuration, whose audit log is used unless the file configures that logger
+     */
+    static Optional<ConfigurationSource> converted(Path file, Path defaults, LogFormat format) {
         try {
             var bytes = Files.readAllBytes(file);
             var text = TextFile.decode(bytes);
-            if (format == LogFormat.TEXT && text.equals(new String(bytes, UTF_8))) {
+            var settings = parse(text, format);
+            if (!hasAuditLogger(settings)) {
+                addAuditLog(settings, read(defaults, format));
+            } else if (format == LogFormat.TEXT && text.equals(new String(bytes, UTF_8))) {
                 return Optional.empty();
             }
             var escaped = new ByteArrayOutputStream();
-            parse(text, format).store(escaped, null);
+            settings.store(escaped, null);
             return Optional.of(new ConfigurationSource(new ByteArrayInputStream(escaped.toByteArray()), file.toFile()));
         } catch (IOException | IllegalArgumentException reportedByLog4j) {
             return Optional.empty();
         }
+    }
+
+    private static boolean hasAuditLogger(Properties settings) {
+        return settings.stringPropertyNames().stream()
+                .anyMatch(key -> key.startsWith("logger.")
+                        && settings.getProperty(key, "").strip().equals(AUDIT_LOGGER));
+    }
+
+    /** Renames the appender and the logger, because the file may use their names for something else. */
+    private static void addAuditLog(Properties settings, Properties defaults) {
+        for (var key : defaults.stringPropertyNames()) {
+            if (AUDIT_KEY.matcher(key).lookingAt()) {
+                settings.setProperty(
+                        key.replace(".trail.", ".defaultTrail."),
+                        defaults.getProperty(key, "").replaceFirst("^trail$", "defaultTrail"));
+            }
+        }
+        settings.setProperty("logger.defaultTrail.level", "INFO");
+        // Log4j would read the file itself for a reload, and end the audit log.
+        settings.remove("monitorInterval");
     }
 
     /** Throws {@link IllegalArgumentException} for a malformed escape sequence. */

@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.logging;
 
+import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.ConfigFinding;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.logging.log4j.LogManager;
@@ -19,14 +25,19 @@ public final class LoggingSetup {
 
     private LoggingSetup() {}
 
-    /** Configures logging from the instance's own logging configuration. */
+    /**
+     * Configures logging from the instance's own logging configuration.
+     *
+     * @throws ConfigurationException if that configuration has an error, which could leave the node without an audit log
+     */
     public static void configure(InstanceDirectory home, LogFormat format) {
         System.clearProperty(PROVIDER);
         System.setProperty("log4j2.logEventFactory", SingleLineEventFactory.class.getName());
         System.setProperty("quorummq.log", home.log().toString());
         System.setProperty(
                 "log4j2.configurationFile", home.logConfiguration().toUri().toString());
-        LogConfigFile.converted(home.logConfiguration(), format)
+        var defaults = InstallationDirectory.ofThisProcess().template("log4j2.properties");
+        LogConfigFile.converted(home.logConfiguration(), defaults, format)
                 .ifPresent(source -> Configurator.initialize(LoggingSetup.class.getClassLoader(), source));
         silenceSnapshotTransferErrors();
         if (LogManager.getContext(LoggingSetup.class.getClassLoader(), false) instanceof LoggerContext context) {
@@ -39,6 +50,23 @@ public final class LoggingSetup {
         SLF4JBridgeHandler.install();
         // Avoid creating log records that the bridge would discard.
         Logger.getLogger("").setLevel(Level.WARNING);
+        if (!isUnchanged(home.logConfiguration(), defaults)) {
+            LogConfigCheck.of(home.logConfiguration(), format).stream()
+                    .filter(ConfigFinding::isError)
+                    .findFirst()
+                    .ifPresent(error -> {
+                        throw new ConfigurationException(error.text());
+                    });
+        }
+    }
+
+    /** Saves most starts the time of loading the configuration twice. */
+    private static boolean isUnchanged(Path file, Path defaults) {
+        try {
+            return Files.mismatch(file, defaults) < 0;
+        } catch (IOException reportedByTheCheck) {
+            return false;
+        }
     }
 
     /** Applies a filter to a logger and its descendants, whether or not the configuration names that logger. */

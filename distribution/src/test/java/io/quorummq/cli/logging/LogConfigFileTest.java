@@ -18,7 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class LogConfigFileTest {
     private static final String CONFIGURATION =
-            "rootLogger.level = WARN\r\nlogger.a.name = 队列\r\nlogger.a.level = DEBUG\r\n";
+            "logger.b.name = io.quorummq.audit\r\nrootLogger.level = WARN\r\nlogger.a.name = 队列\r\nlogger.a.level = DEBUG\r\n";
+
+    private static final Path DEFAULTS = Path.of("..", "etc", "log4j2.properties");
 
     @TempDir
     private Path directory = Path.of("");
@@ -29,7 +31,7 @@ final class LogConfigFileTest {
         var file = Files.write(
                 directory.resolve("log4j2.properties"), ("\uFEFF" + CONFIGURATION).getBytes(Charset.forName(encoding)));
 
-        var source = LogConfigFile.converted(file, LogFormat.TEXT).orElseThrow();
+        var source = LogConfigFile.converted(file, DEFAULTS, LogFormat.TEXT).orElseThrow();
 
         try (var context = new LoggerContext("test")) {
             var read = new PropertiesConfigurationFactory().getConfiguration(context, source);
@@ -43,9 +45,29 @@ final class LogConfigFileTest {
     void leavesPlainConfigurationToLog4j() throws IOException {
         var file = Files.writeString(directory.resolve("log4j2.properties"), CONFIGURATION);
 
-        assertThat(LogConfigFile.converted(file, LogFormat.TEXT)).isEmpty();
-        assertThat(LogConfigFile.converted(directory.resolve("missing"), LogFormat.TEXT))
+        assertThat(LogConfigFile.converted(file, DEFAULTS, LogFormat.TEXT)).isEmpty();
+        assertThat(LogConfigFile.converted(directory.resolve("missing"), DEFAULTS, LogFormat.TEXT))
                 .isEmpty();
+    }
+
+    @Test
+    void configurationWithoutAuditLoggerGetsTheDefaultAuditLog() throws IOException {
+        var file = Files.writeString(directory.resolve("log4j2.properties"), "rootLogger.level = WARN\n");
+        var defaults = Files.writeString(
+                directory.resolve("defaults.properties"),
+                Files.readString(DEFAULTS).replace("${sys:quorummq.log:-log}", directory.toString()));
+
+        var source = LogConfigFile.converted(file, defaults, LogFormat.TEXT).orElseThrow();
+
+        try (var context = new LoggerContext("test")) {
+            context.start(new PropertiesConfigurationFactory().getConfiguration(context, source));
+            context.getLogger("io.quorummq.audit").info("user added");
+            context.getLogger("io.quorummq.node").warn("something else");
+        }
+        assertThat(directory.resolve("audit.log"))
+                .content()
+                .contains("user added")
+                .hasLineCount(1);
     }
 
     @Test

@@ -14,8 +14,10 @@ import java.util.stream.Stream;
 
 /** Finds the level that a Log4j properties file gives the audit logger. */
 final class AuditLogLevel {
+    private static final String AUDIT = "io.quorummq.audit";
+
     /** The audit logger and the loggers from which it inherits, the nearest first. */
-    private static final List<String> LOGGERS = List.of("io.quorummq.audit", "io.quorummq", "io");
+    private static final List<String> LOGGERS = List.of(AUDIT, "io.quorummq", "io");
 
     private static final Set<String> ABOVE_INFO = Set.of("WARN", "ERROR", "FATAL", "OFF");
     private static final String NAME = ".name";
@@ -28,6 +30,9 @@ final class AuditLogLevel {
 
     /** Returns the level if it suppresses the audit entries. A level that comes from a placeholder is not resolved. */
     Optional<String> ifSuppressing() {
+        if (keysOf(AUDIT).findAny().isEmpty()) {
+            return Optional.empty(); // The node adds the default audit log.
+        }
         var keys = Stream.concat(LOGGERS.stream().flatMap(this::keysOf), Stream.of("rootLogger"));
         var level = keys.flatMap(key -> levelOf(key).stream()).findFirst().orElse("ERROR");
         return Optional.of(level).filter(ABOVE_INFO::contains);

@@ -96,8 +96,7 @@ final class ApiHandler extends Handler.Abstract {
         } else if (COMMANDS_PATH.equals(path) && "POST".equals(method)) {
             serveCommand(request, response, done);
         } else if (isBrowserAtRoot(request)) {
-            response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain;charset=utf-8");
-            Content.Sink.write(response, true, SIGNPOST, done);
+            writeText(response, 200, SIGNPOST, done);
         } else if (path == null || !PATHS.contains(path)) {
             Response.writeError(request, response, done, 404);
         } else if (!"GET".equals(method) && !"POST".equals(method)) {
@@ -192,7 +191,11 @@ final class ApiHandler extends Handler.Abstract {
     }
 
     private void serveCmq(Request request, byte[] body, Response response, Callback callback) {
-        respond(request, () -> cmq.handle(request, body), response, callback);
+        if (CmqRequestDetector.isCmq(request, body)) {
+            respond(request, () -> cmq.handle(request, body), response, callback);
+        } else {
+            rejectStray(response, "The request belongs to neither API.", callback);
+        }
     }
 
     private static void respond(
@@ -210,6 +213,17 @@ final class ApiHandler extends Handler.Abstract {
         }
     }
 
+    private void rejectStray(Response response, String reason, Callback callback) {
+        requests.countRejection(CmqError.CANNOT_PARSE);
+        writeText(response, 400, SIGNPOST + reason + "\n", callback);
+    }
+
+    private static void writeText(Response response, int status, String text, Callback callback) {
+        response.setStatus(status);
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain;charset=utf-8");
+        Content.Sink.write(response, true, text, callback);
+    }
+
     private static void writeJson(Response response, byte[] json, Callback callback) {
         response.setStatus(200);
         response.getHeaders().put(JSON).put(HttpHeader.CONTENT_LENGTH, json.length);
@@ -221,6 +235,10 @@ final class ApiHandler extends Handler.Abstract {
         response.getHeaders().put(CLOSE);
         if (RestApi.serves(response.getRequest())) {
             rest.rejectBody(refusal, response, callback);
+            return;
+        }
+        if (!CmqRequestDetector.isCmq(response.getRequest(), NO_BODY)) {
+            rejectStray(response, "The request was rejected: " + refusal.message(), callback);
             return;
         }
         var reply = Reply.error(refusal);

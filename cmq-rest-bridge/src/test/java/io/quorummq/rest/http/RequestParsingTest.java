@@ -83,13 +83,43 @@ final class RequestParsingTest {
         var endpoint = fixture.server.endpoints().get(0);
 
         assertThat(cmq.send(cmq.request("/other", "Action=x")).statusCode()).isEqualTo(404);
-        var put = cmq.send(HttpRequest.newBuilder(endpoint.resolve("/"))
+        var put = cmq.send(HttpRequest.newBuilder(endpoint.resolve("/v2/index.php"))
                 .PUT(HttpRequest.BodyPublishers.ofString("x"))
                 .build());
         assertThat(put.statusCode()).isEqualTo(200);
         assertThat(CmqCaller.json(put.body()))
                 .containsEntry("code", 4000L)
                 .containsEntry("message", "(10410)unexpected http PUT only GET or POST is supported");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        400 | POST | /             | X-Amz-Target: AmazonSQS.SendMessage | {"MessageBody":"a&SecretId=b"}
+        400 | POST | /v2/index.php | X-Amz-Target: AmazonSQS.SendMessage | {"MessageBody":"a"}
+        400 | POST | /             | Authorization: AWS4-HMAC-SHA256 x   | Action=SendMessage&MessageBody=a
+        400 | POST | /v2/index.php | Authorization: AWS4-HMAC-SHA256 x   | Action=SendMessage&MessageBody=a
+        400 | POST | /             | Accept: */*                         | Action=SendMessage&AWSAccessKeyId=a&Signature=b&Timestamp=1
+        400 | GET  | /             | Accept: */*                         | Action=SendMessage&X-Amz-Signature=a
+        400 | GET  | /v2/index.php | Accept: */*                         | Action=SendMessage&X-Amz-Signature=a
+        400 | POST | /             | Content-Encoding: gzip              | compressed
+        400 | POST | /             | Accept: */*                         | hello
+        400 | PUT  | /             | Accept: */*                         | hello
+        200 | POST | /             | Accept: */*                         | Action=SendMessage&SecretId=AKIDx&msgBody=%zz
+        200 | GET  | /             | Accept: */*                         | SecretId=AKIDx
+        200 | POST | /v2/index.php | Accept: */*                         | Action=SendMessage
+        200 | POST | /             | X-TC-Action: SendMessage            | {}
+        """)
+    void onlyRequestsOfCmqGetErrorsWithStatus200(int status, String method, String path, String header, String form)
+            throws Exception {
+        var isGet = method.equals("GET");
+        var body = isGet ? "" : form;
+
+        var response = RawHttp.exchange(
+                fixture,
+                method + " " + path + (isGet ? "?" + form : "") + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n"
+                        + header + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+
+        assertThat(response).startsWith("HTTP/1.1 " + status);
     }
 
     @Test

@@ -42,7 +42,7 @@ public final class GetQueueAttributes implements Action {
         members.put("Bps", members.getOrDefault(QueueAttribute.MAX_BYTES.parameter(), BYTES_PER_SECOND));
         members.put("qps", members.getOrDefault(QueueAttribute.MAX_REQUESTS.parameter(), REQUESTS_PER_SECOND));
         queue.halfMessageCount().ifPresent(count -> members.put("halfMsgNum", count));
-        if (members.containsKey(QueueAttribute.ORDERED_GROUPS.parameter())) {
+        if (members.containsKey(QueueAttribute.ORDERED_GROUPS.parameter()) || counts.heldBack() > 0) {
             members.put("heldBackMsgNum", counts.heldBack());
             members.put("readAheadBlocked", counts.isReadAheadBlocked() ? 1 : 0);
         }

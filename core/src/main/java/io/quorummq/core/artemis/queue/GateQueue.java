@@ -140,10 +140,16 @@ public final class GateQueue extends ScheduledMessagesQueue
         rules.record(record);
         registry.applied(this, record);
         var isOrdered = QueueAttribute.ORDERED_GROUPS.of(record.attributes()) == 1 && !isNonDestructive();
-        if (isOrdered != groups.isOn()) {
-            DepageLock.runWithLock(
-                    this, isOrdered ? () -> groups.switchOn(purger::heldAndNotCleared) : groups::switchOff);
+        if (isOrdered && !groups.isOn()) {
+            orderGroups();
+        } else if (!isOrdered && groups.isOn()) {
+            DepageLock.runWithLock(this, groups::switchOff);
         }
+    }
+
+    /** Starts delivering the messages of each group one at a time. The caller must not hold the queue's monitor. */
+    void orderGroups() {
+        DepageLock.runWithLock(this, () -> groups.switchOn(purger::heldAndNotCleared));
     }
 
     public OrderedGroups groups() {

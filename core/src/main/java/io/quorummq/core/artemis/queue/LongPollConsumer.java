@@ -47,6 +47,7 @@ public final class LongPollConsumer implements Consumer {
 
     private boolean attached;
     private int answering;
+    private boolean isOrderingGroups;
     private boolean closing;
     private boolean closed;
     private volatile boolean engineCloses;
@@ -202,6 +203,10 @@ public final class LongPollConsumer implements Consumer {
         if (next == null || !next.reading().isReady(next.taken().size())) {
             return HandleStatus.BUSY;
         }
+        if (next.reading().needsOrderedGroups() && queue.groups().ignoresGroupOf(ref)) {
+            orderGroups();
+            return HandleStatus.BUSY;
+        }
         try {
             if (!next.reading().canRead(ref, sizes)) {
                 return HandleStatus.NO_MATCH;
@@ -223,6 +228,20 @@ public final class LongPollConsumer implements Consumer {
             queue.getExecutor().execute(this::respondToServed);
         }
         return HandleStatus.HANDLED;
+    }
+
+    /** Runs after the current delivery loop, whose list of messages it replaces. Delivery then resumes. */
+    private void orderGroups() {
+        if (isOrderingGroups) {
+            return;
+        }
+        isOrderingGroups = true;
+        queue.getExecutor().execute(() -> {
+            synchronized (queue) {
+                isOrderingGroups = false;
+            }
+            queue.orderGroups();
+        });
     }
 
     private @Nullable PendingReceive<?> nextWaiting() {

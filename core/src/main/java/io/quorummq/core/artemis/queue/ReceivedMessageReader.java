@@ -41,6 +41,11 @@ public interface ReceivedMessageReader<D> {
         return true;
     }
 
+    /** Returns whether the messages of a group must be taken one at a time, even without {@code orderedGroups}. */
+    default boolean needsOrderedGroups() {
+        return false;
+    }
+
     /** Converts the message after the given lease has been granted for it. */
     D read(MessageReference ref, Lease lease);
 }

@@ -46,6 +46,12 @@ final class ReservingReader implements ReceivedMessageReader<Delivery> {
         return !isRewinding && (next == null || next.isHeld());
     }
 
+    /** An HTTP receive has no connection to which Artemis could assign a group. */
+    @Override
+    public boolean needsOrderedGroups() {
+        return true;
+    }
+
     @Override
     public boolean canRead(MessageReference ref, ConversionSizeLimit sizes) {
         return OF_CMQ.canRead(ref, sizes) && reserve(ConversionCost.ofResponse(ref.getMessage()));

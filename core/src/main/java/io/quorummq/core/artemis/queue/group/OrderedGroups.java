@@ -16,8 +16,8 @@ import org.apache.activemq.artemis.utils.collections.PriorityLinkedList;
 
 /**
  * Delivers the messages of each group of one queue one at a time, in order, while the queue has the attribute
- * {@code orderedGroups}. Nothing is stored: the state is rebuilt from the order of the messages and from their leases.
- * It is guarded by the queue's monitor.
+ * {@code orderedGroups} or its groups are received over HTTP. Nothing is stored: the state is rebuilt from the order of
+ * the messages and from their leases. It is guarded by the queue's monitor.
  */
 public final class OrderedGroups {
     /** The memory of a paged message that waits for redelivery, as a multiple of that of a plain reference. */
@@ -88,6 +88,11 @@ public final class OrderedGroups {
                 queue.resetAllIterators();
             }
         }
+    }
+
+    /** Returns whether the message has a group although groups are not ordered. */
+    public boolean ignoresGroupOf(MessageReference ref) {
+        return !isOn() && GroupKey.of(ref) != null;
     }
 
     /** Returns whether the message's group is ordered. */

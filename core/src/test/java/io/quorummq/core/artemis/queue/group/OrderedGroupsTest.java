@@ -247,27 +247,48 @@ final class OrderedGroupsTest {
     @ValueSource(booleans = {false, true})
     void messagesInFlightBlockTheirGroupsWhenOrderingIsSwitchedOn(boolean isPaged) throws Exception {
         var queue = create(isPaged, QueueAttributes.DEFAULT);
-        queue.send("a1", "a2");
-        queue.expect("a1", "a2");
         queue.send("b1");
+
         try (var connection = engine.core()) {
             var session = connection.createSession(Session.SESSION_TRANSACTED);
             assertThat(next(session.createConsumer(session.createQueue(queue.name()))))
                     .isEqualTo("b1");
             connection.stop();
-            queue.send("a3", "b2", "c1", "c2", "c3");
+            queue.send("a1", "a2", "b2", "c1", "c2", "c3");
 
             queue.setOrdered(true);
 
-            queue.delete("a2");
-            queue.expect("c1");
+            queue.expect("a1", "c1");
             queue.delete("a1");
-            queue.expect("a3");
+            queue.expect("a2");
             session.commit();
             queue.expect("b2");
         }
+
         queue.setOrdered(false);
-        queue.expect("c2", "c3");
+        try (var connection = engine.core()) {
+            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var consumer = session.createConsumer(session.createQueue(queue.name()));
+            assertThat(new String[] {next(consumer), next(consumer)}).containsExactly("c2", "c3");
+        }
+    }
+
+    @Test
+    void httpReceivesLeaseOneMessageOfAGroupWithoutTheAttributeEvenAfterARestart() throws Exception {
+        var both = new GroupedQueue[] {create(false, QueueAttributes.UNSET), create(true, QueueAttributes.UNSET)};
+        for (var queue : both) {
+            queue.send("1", "a1", "a2", "b1", "a3");
+            queue.expect("1", "a1", "b1");
+        }
+
+        engine.restart();
+
+        for (var queue : both) {
+            queue.send("2");
+            queue.expect("2");
+            queue.delete("a1");
+            queue.expectOneByOne("a2", "a3");
+        }
     }
 
     @Test

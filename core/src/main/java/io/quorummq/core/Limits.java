@@ -32,7 +32,7 @@ public record Limits(
     public static final Limits DEFAULT =
             new Limits(1000, 16, 1 << 20, 1 << 20, Duration.ofDays(365), 6, false, QueueDefaults.CMQ);
 
-    /** The limits of a queue whose creator specifies none. {@link Integer#MAX_VALUE} stands for no limit. */
+    /** The limits that CMQ's API gives a queue whose creator specifies none. {@link Integer#MAX_VALUE} stands for no limit. */
     public record QueueDefaults(int retentionSeconds, int messageBytes) {
         public static final QueueDefaults CMQ = new QueueDefaults(345_600, 65_536);
     }

@@ -122,11 +122,11 @@ final class QueueOperatorCommandsTest {
     }
 
     @Test
-    void showFindsTheBalanceInAnyLetterCase() {
+    void showPrintsTheBalance() {
         shell.out("queue create Ledger");
 
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(shell.out("queue show LEDGER")).contains("balance.held"));
+                .untilAsserted(() -> assertThat(shell.out("queue show Ledger")).contains("balance.held"));
         shell.out("queue delete Ledger");
     }
 

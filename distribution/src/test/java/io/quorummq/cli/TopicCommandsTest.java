@@ -47,7 +47,7 @@ final class TopicCommandsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        topic create news FILTERTYPE=2               | Action=CreateTopic filterType=2 topicName=news
+        topic create news FILTERTYPE=2               | Action=CreateTopic filterType=2 maxMsgSize=1048576 topicName=news
         topic set news maxMsgSize=2048               | Action=SetTopicAttributes maxMsgSize=2048 topicName=news
         topic delete news                            | Action=DeleteTopic topicName=news
         topic show news                              | Action=GetTopicAttributes topicName=news

@@ -18,7 +18,7 @@ enum Feature {
     /** The first queue has room for one message, so that the others are rejected or wait in an outbox. */
     FULL_QUEUE(Kind.OPTION),
 
-    /** The first queue has the default {@code maxMsgSize}. */
+    /** The first queue has a {@code maxMsgSize} of 64 KB. */
     SIZE_LIMIT(Kind.OPTION),
 
     /** The scenario also tries invalid destinations and operations, which must fail and change nothing. */

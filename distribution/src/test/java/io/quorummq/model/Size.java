@@ -45,7 +45,7 @@ enum Size {
         return bodyBytes * (isDoubled ? 2 : 1) > FORWARDING_LIMIT.bytes - 8192;
     }
 
-    /** Returns whether the body and its fields may be too large for the default {@code maxMsgSize}. */
+    /** Returns whether the body and its fields may be too large for a {@code maxMsgSize} of 64 KB. */
     static boolean mayExceedQueueLimit(int bodyBytes, Protocol sender) {
         return bodyBytes > QUEUE_LIMIT.bytes - (sender.isHttp() ? 200 : 0);
     }

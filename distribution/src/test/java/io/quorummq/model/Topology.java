@@ -259,9 +259,8 @@ final class Topology implements AutoCloseable {
         if (!isTarget(place, DISABLED_TARGET, FILTERED_TARGET)) {
             rest().call("PUT", queue.path(), Map.of("orderedGroups", isFirst && scenario.has(ORDERED_GROUP)));
         }
-        if (!(isFirst && scenario.has(SIZE_LIMIT))) {
-            rest().call("PATCH", queue.path(), "{\"maxMessageBytes\": null}");
-        }
+        var bytesMax = isFirst && scenario.has(SIZE_LIMIT) ? "65536" : "null";
+        rest().call("PATCH", queue.path(), "{\"maxMessageBytes\": " + bytesMax + "}");
         if (isFirst && scenario.has(HALF_MESSAGE)) {
             cmq().call("SetQueueAttributes", queue, Map.of("transaction", "1", "firstQueryInterval", "3600"));
         }

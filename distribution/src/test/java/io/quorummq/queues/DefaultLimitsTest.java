@@ -4,11 +4,13 @@ package io.quorummq.queues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.config.Port;
+import io.quorummq.queues.SharedTenantNode.Jms;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests an instance's own defaults for new queues, and the warning before a retention deletes messages. */
+/** Tests that only CMQ's API has default limits, and the warning before a retention deletes messages. */
 final class DefaultLimitsTest extends SharedNodeTestBase {
     @Override
     String brokerXml(String usual) {
@@ -20,9 +22,51 @@ final class DefaultLimitsTest extends SharedNodeTestBase {
     }
 
     @Test
-    void newQueueHasTheDefaultsOfTheInstanceUnlessItsCreatorSetsOthers() {
+    void queueOfTheQuickStartKeepsALargeMessageForAYear() throws Exception {
         var user = shared.tenant("");
-        shared.command("queue create usual --tenant " + user.tenant);
+        var body = "x".repeat(5 << 20);
+        shared.command("queue create orders --tenant " + user.tenant);
+        rest(user).create("tasks");
+        var sending = user.session(Jms.CORE);
+        for (var queue : List.of("orders", "tasks")) {
+            assertThat(user.call("GetQueueAttributes queueName=" + queue).members())
+                    .containsEntry("unlimited", List.of("maxMsgHeapNum", "maxMsgSize", "msgRetentionSeconds"));
+            sending.createProducer(sending.createQueue(user.address(queue))).send(sending.createTextMessage(body));
+        }
+        shared.closeClients();
+
+        shared.node.restartAfter(Duration.ofDays(366));
+
+        var receiving = user.session(Jms.CORE);
+        for (var queue : List.of("orders", "tasks")) {
+            var text = SharedTenantNode.text(receiving.createConsumer(receiving.createQueue(user.address(queue))));
+            assertThat(text.equals(body))
+                    .as("the body in %s is unchanged", queue)
+                    .isTrue();
+        }
+    }
+
+    private RestMessageClient rest(SharedTenantNode.User user) {
+        return new RestMessageClient(user, shared.node.port(Port.CMQ));
+    }
+
+    @Test
+    void onlyCmqLimitsTheSizeOfANewTopic() {
+        var user = shared.tenant("");
+        shared.command("queue create copies --tenant " + user.tenant);
+        shared.command("topic create news --tenant " + user.tenant);
+        shared.command("subscription create news all copies --tenant " + user.tenant);
+        user.call("CreateTopic topicName=cmq");
+        var body = " msgBody=" + "x".repeat(70_000);
+
+        assertThat(user.outcome("PublishMessage topicName=news" + body)).isEqualTo("ok");
+        assertThat(user.outcome("PublishMessage topicName=cmq" + body)).startsWith("4400/");
+    }
+
+    @Test
+    void queueOfCmqHasTheDefaultsOfTheInstanceUnlessItsCreatorSetsOthers() {
+        var user = shared.tenant("");
+        user.call("CreateQueue queueName=usual");
         user.call("CreateQueue queueName=own msgRetentionSeconds=7200 maxMsgSize=1024");
         var send = " msgBody=" + "x".repeat(70_000);
 
@@ -71,7 +115,7 @@ final class DefaultLimitsTest extends SharedNodeTestBase {
         user.call("CreateQueue queueName=empty");
         user.call("CreateQueue queueName=short");
         user.call("CreateQueue queueName=longer msgRetentionSeconds=7200");
-        shared.command("queue create kept msgRetentionSeconds=none --tenant " + user.tenant);
+        shared.command("queue create kept --tenant " + user.tenant);
         user.call(
                 "CreateQueue queueName=moved deadLetterPolicy={\"deadLetterQueue\":\"kept\",\"policy\":1,\"maxTimeToLive\":3500}");
         for (var queue : List.of("short", "longer", "kept", "moved")) {

@@ -33,6 +33,10 @@ final class RestMessageClient implements MessageClient {
                 "Basic " + Base64.getEncoder().encodeToString((user.id + ":" + SharedTenantNode.KEY).getBytes(UTF_8));
     }
 
+    void create(String queue) throws Exception {
+        call("PUT", queue, new byte[0]);
+    }
+
     @Override
     public void send(String queue, Map<String, Object> message) throws Exception {
         var members = new HashMap<String, Object>();

@@ -201,7 +201,7 @@ final class ConsoleIT {
                 .click("Queues")
                 .click("New queue…")
                 .fill("name", "org.scratch")
-                .awaitText("No limits: keeps messages")
+                .awaitText("You can set limits later")
                 .click("Create");
         browser.click("Attributes").awaitCondition("document.forms[0]?.msgRetentionSeconds.value === ''");
         browser.click("Send…").fill("msgBody", "grüße & 100%").click("Send").awaitText("Sent message");

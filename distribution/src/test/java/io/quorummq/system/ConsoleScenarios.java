@@ -92,8 +92,8 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
     }
 
     void changeAttributesWithUnits() {
-        browser.click("Queues").click("New queue…").fill("name", "measured").choose("Default limits");
-        browser.click("Create").click("Attributes");
+        shop.call("CreateQueue", Map.of("queueName", "measured"));
+        browser.click("Queues").click("measured").click("Attributes");
         browser.awaitText("Retention 30 seconds to 10 years", "1 KiB to 1 MiB")
                 .awaitCondition("document.forms[0].msgRetentionSeconds.value === '4 days'");
         for (var invalid : List.of("1,5 days", "500 ms", "4 KiB", "0.5", "-1", "days")) {

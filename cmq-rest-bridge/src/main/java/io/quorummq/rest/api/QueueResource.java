@@ -8,7 +8,6 @@ import static io.quorummq.rest.api.Field.text;
 import static io.quorummq.rest.api.Field.texts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.rest.action.queue.AttributeParams;
 import io.quorummq.rest.json.JsonValues;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -121,8 +120,7 @@ public final class QueueResource {
 
     /** The actions take the kind of a dead-letter policy as a number, which follows from the limit that is given. */
     private static RestCall withAttributes(ContainerRequestContext context) {
-        var call =
-                RestCall.withJson(context, AttributeSchemas.QUEUE, QUEUE).byDefault(AttributeParams.NATIVE_RANGES, "1");
+        var call = RestCall.withJson(context, AttributeSchemas.QUEUE, QUEUE);
         var given = call.parameters().values();
         if (given.containsKey("deadLetterQueueName")) {
             var isByAge = given.containsKey("maxTimeToLive");

@@ -4,6 +4,7 @@ package io.quorummq.rest.api;
 import static io.quorummq.rest.api.Field.text;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.RequestRouter;
@@ -203,6 +204,7 @@ final class RestCall {
     }
 
     CompletionStage<Reply> execute(String action) {
+        NativeRequests.mark(action, parameters.values());
         var connection =
                 CmqEndPoint.of(request.getConnectionMetaData().getConnection().getEndPoint());
         var host = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), "");

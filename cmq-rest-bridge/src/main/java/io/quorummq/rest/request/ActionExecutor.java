@@ -19,6 +19,7 @@ import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
@@ -126,7 +127,8 @@ final class ActionExecutor {
                         named.isAudited() ? request.params().reportingReadsTo(usedParameters::add) : request.params();
                 var asked = params.text("tenant").map(TenantName::new);
                 var isOfActingTenant = named.shardChoice() == ShardChoice.ACTING_TENANT;
-                var own = isOfActingTenant ? queues.as(account(), asked) : queues.asTenantManager(account(), asked);
+                var all = NativeRequests.isMarked(params.all()) ? queues.withExactNames() : queues;
+                var own = isOfActingTenant ? all.as(account(), asked) : all.asTenantManager(account(), asked);
                 var part = isOfActingTenant ? own.part() : Optional.<TenantPart>empty();
                 CompletionStage<Reply> performed;
                 if (part.isPresent()) {

@@ -9,6 +9,7 @@ import io.quorummq.core.Page;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.topic.WebhookUrls;
 import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.RequestParams;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -97,6 +98,9 @@ public record AuthenticatedRequest(
         var all = new HashMap<>(own);
         all.put("SecretId", account());
         all.put("tenant", parameters.getOrDefault("tenant", ""));
+        if (NativeRequests.isMarked(parameters)) {
+            NativeRequests.mark(question.name(), all);
+        }
         return new AuthenticatedRequest(id, clientRequestId, question.name(), all, host, Duration.ZERO, true);
     }
 

@@ -160,18 +160,20 @@ final class ConnectionsTest {
         for (var size : List.of(1_048_577, 5_000_000)) {
             var answer = RawHttp.exchange(
                     fixture,
-                    "POST /v2/index.php HTTP/1.1\r\nHost: h\r\nConnection: close\r\nContent-Length: " + size + "\r\n\r\n"
-                            + "a".repeat(size));
+                    "POST /v2/index.php HTTP/1.1\r\nHost: h\r\nConnection: close\r\nContent-Length: " + size
+                            + "\r\n\r\n" + "a".repeat(size));
             assertThat(answer).startsWith("HTTP/1.1 200 OK").contains("\"code\":4000", "(10420)cannot parse body");
         }
-        var chunked = "POST /v2/index.php HTTP/1.1\r\nHost: h\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n200000\r\n"
-                + "a".repeat(0x200000) + "\r\n0\r\n\r\n";
+        var chunked =
+                "POST /v2/index.php HTTP/1.1\r\nHost: h\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n200000\r\n"
+                        + "a".repeat(0x200000) + "\r\n0\r\n\r\n";
         assertThat(RawHttp.exchange(fixture, chunked)).contains("(10420)cannot parse body");
     }
 
     @Test
     void oversizedContentLengthIsRejectedBeforeBodyIsSent() throws IOException {
-        assertThat(RawHttp.exchange(fixture, "POST /v2/index.php HTTP/1.1\r\nHost: h\r\nContent-Length: 9999999999\r\n\r\n"))
+        assertThat(RawHttp.exchange(
+                        fixture, "POST /v2/index.php HTTP/1.1\r\nHost: h\r\nContent-Length: 9999999999\r\n\r\n"))
                 .startsWith("HTTP/1.1 200 OK")
                 .contains("(10420)cannot parse body");
     }

@@ -58,6 +58,7 @@ public final class CmqQueueService {
     private final Optional<String> account;
     private final TenantName tenant;
     private final RemoteQueues remote;
+    private final boolean ignoresCase;
 
     /**
      * Creates the unrestricted view that this process itself uses.
@@ -75,7 +76,15 @@ public final class CmqQueueService {
      */
     public CmqQueueService(
             Supplier<Optional<Broker>> active, Limits limits, Function<Tenants, TenantDirectory> directory) {
-        this(active, limits, directory, new ChangeSequencer(), Optional.empty(), TenantName.DEFAULT, RemoteQueues.NONE);
+        this(
+                active,
+                limits,
+                directory,
+                new ChangeSequencer(),
+                Optional.empty(),
+                TenantName.DEFAULT,
+                RemoteQueues.NONE,
+                true);
     }
 
     private CmqQueueService(
@@ -85,7 +94,9 @@ public final class CmqQueueService {
             ChangeSequencer changes,
             Optional<String> account,
             TenantName tenant,
-            RemoteQueues remote) {
+            RemoteQueues remote,
+            boolean ignoresCase) {
+        this.ignoresCase = ignoresCase;
         this.tenant = tenant;
         this.remote = remote;
         this.active = active;
@@ -115,7 +126,16 @@ public final class CmqQueueService {
 
     private CmqQueueService viewOf(String secretId, TenantName acting) {
         return new CmqQueueService(
-                active, limits, directory, changes, Optional.of(secretId), acting, RemoteQueues.NONE);
+                active, limits, directory, changes, Optional.of(secretId), acting, RemoteQueues.NONE, ignoresCase);
+    }
+
+    /** Returns the same view, in which names must match exactly wherever CMQ ignores their letter case. */
+    public CmqQueueService withExactNames() {
+        return new CmqQueueService(active, limits, directory, changes, account, tenant, remote, false);
+    }
+
+    QueueNameResolver names(Broker broker) {
+        return new QueueNameResolver(broker, ignoresCase);
     }
 
     /** Returns this shard's part of the tenant, or an empty result unless the tenant is on several shards. */
@@ -130,7 +150,7 @@ public final class CmqQueueService {
 
     /** Returns the same caller's view for one request, in which checks also cover the given queues of other shards. */
     public CmqQueueService with(RemoteQueues others) {
-        return new CmqQueueService(active, limits, directory, changes, account, tenant, others);
+        return new CmqQueueService(active, limits, directory, changes, account, tenant, others, ignoresCase);
     }
 
     /** Returns the queues of the tenant's other shards, as far as this view covers them. */
@@ -247,6 +267,11 @@ public final class CmqQueueService {
             }
 
             @Override
+            public boolean ignoresCase() {
+                return ignoresCase;
+            }
+
+            @Override
             public ListCache lists() {
                 return CmqQueueService.this.lists(false);
             }
@@ -256,7 +281,7 @@ public final class CmqQueueService {
                 var own = name.withTenant(tenant);
                 var queue = remote.isRemote(own)
                         ? remote.get(own).name()
-                        : QueueNameResolver.resolve(broker, own).name();
+                        : names(broker).getForMessages(own).name();
                 QueueReferences.requireTarget(broker, queue, "queueName");
                 require(broker, Permission.SEND, queue);
                 return queue;
@@ -272,7 +297,7 @@ public final class CmqQueueService {
     /** Searches the message trace of a queue. The caller must have the permission to receive from it. */
     public CompletionStage<TracePage> trace(QueueName name, TraceQuery query) {
         var broker = broker();
-        var queue = QueueNameResolver.ignoringCase(broker, own(name));
+        var queue = names(broker).get(own(name));
         require(broker, Permission.RECEIVE, queue.name());
         var destination = broker.findQualified(queue.name())
                 .map(QualifiedQueue::destination)
@@ -362,7 +387,7 @@ public final class CmqQueueService {
 
     /** Returns whether sends and receives already use this name for a queue of this shard whose name differs in case. */
     public boolean isAlias(String name) {
-        return QueueName.isValid(name) && broker().isAlias(new QueueName(tenant, name));
+        return ignoresCase && QueueName.isValid(name) && broker().isAlias(new QueueName(tenant, name));
     }
 
     private Optional<QueueRecord> findRegular(String exactName) {
@@ -389,7 +414,7 @@ public final class CmqQueueService {
         var broker = broker();
         require(broker, Permission.CREATE, name);
         return this.changes.run(broker, () -> {
-            QueueNameResolver.requireFree(broker, name);
+            names(broker).requireFree(name);
             // A subscription lives with its topic, whichever shard owns its name.
             remote.quickDestinationOf(name.value()).ifPresent(taken -> {
                 throw CmqError.QUEUE_EXISTS.because(
@@ -413,19 +438,20 @@ public final class CmqQueueService {
     }
 
     /**
-     * Returns the queue with this name, ignoring case, for sending or receiving. Fails with 4440/10100 if there is
+     * Returns the queue with this name for sending or receiving. Fails with 4440/10100 if there is
      * none, and with 4460/10210 if the name belongs to something else.
      */
     public CmqQueue get(QueueName name) {
         var broker = broker();
-        return new CmqQueue(broker, QueueNameResolver.resolve(broker, own(name)), this);
+        return new CmqQueue(broker, names(broker).getForMessages(own(name)), this);
     }
 
     /** Works like {@link #get}, but also finds the temporary queue on which a JMS or AMQP client awaits a reply. */
     public CmqQueue getToSend(QueueName name) {
         var broker = broker();
         var own = own(name);
-        return broker.resolve(own)
+        return names(broker)
+                .findForMessages(own)
                 .or(() -> limits.strictNames() ? Optional.empty() : broker.findTemporary(own))
                 .map(queue -> new CmqQueue(broker, queue, this))
                 .orElseGet(() -> get(name));
@@ -443,12 +469,12 @@ public final class CmqQueueService {
     }
 
     /**
-     * Returns the queue with this name, ignoring case, for reading its attributes. Fails in the same cases as
+     * Returns the queue with this name for reading its attributes. Fails in the same cases as
      * {@link #get}.
      */
     public CmqQueue getToShow(QueueName name) {
         var broker = broker();
-        var queue = QueueNameResolver.ignoringCase(broker, own(name));
+        var queue = names(broker).get(own(name));
         require(broker, Permission.SEE, queue.name());
         return new CmqQueue(broker, queue, this).withAckTimeout();
     }
@@ -469,7 +495,7 @@ public final class CmqQueueService {
      */
     public CmqQueue getExact(QueueName name) {
         var broker = broker();
-        return new CmqQueue(broker, QueueNameResolver.unambiguous(broker, own(name)), this);
+        return new CmqQueue(broker, names(broker).unambiguous(own(name)), this);
     }
 
     /**
@@ -529,7 +555,7 @@ public final class CmqQueueService {
     public Page<QueueReference> deadLetterSources(QueueName target, Page.Query query) {
         var broker = broker();
         requireAllowed(target, CmqError.QUEUE_NAME_FORMAT, "deadLetterQueueName");
-        var queue = QueueNameResolver.ignoringCase(broker, target.withTenant(tenant));
+        var queue = names(broker).get(target.withTenant(tenant));
         require(broker, Permission.SEE, queue.name());
         var sources = new QueueReferences(broker, this).visibleDeadLetterSources(Set.of(queue.name()));
         return query.of(sources, QueueReference::referrer);
@@ -559,7 +585,7 @@ public final class CmqQueueService {
                 .ifPresent(policy ->
                         requireAllowed(policy.target(), CmqError.DEAD_LETTER_QUEUE_NOT_FOUND, "deadLetterQueue"));
         var references = new QueueReferences(broker, this);
-        var checked = DeadLetterRules.checked(source, attributes, broker, references, remote, limits);
+        var checked = DeadLetterRules.checked(source, attributes, names(broker), references, remote, limits);
         checked.deadLetterPolicy().ifPresent(policy -> require(broker, Permission.SEND, policy.target()));
         return checked;
     }
@@ -577,7 +603,7 @@ public final class CmqQueueService {
 
     /** Runs a change of one queue after all earlier changes, against the queue's state at that time. */
     <T> CompletionStage<T> change(Broker broker, QueueName name, Function<QueueRecord, CompletionStage<T>> change) {
-        return changes.run(broker, () -> change.apply(QueueNameResolver.unambiguous(broker, name.withTenant(tenant))));
+        return changes.run(broker, () -> change.apply(names(broker).unambiguous(name.withTenant(tenant))));
     }
 
     <T> CompletionStage<T> runSequentially(Broker broker, Supplier<CompletionStage<T>> change) {

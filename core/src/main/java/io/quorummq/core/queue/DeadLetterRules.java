@@ -19,7 +19,7 @@ final class DeadLetterRules {
     static QueueAttributes checked(
             QueueName source,
             QueueAttributes attributes,
-            Broker broker,
+            QueueNameResolver names,
             QueueReferences references,
             RemoteQueues remote,
             Limits limits) {
@@ -27,10 +27,12 @@ final class DeadLetterRules {
         if (policy.isEmpty()) {
             return attributes;
         }
+        var broker = names.broker();
         var name = policy.get().target().withTenant(source.tenant());
         QueueReferences.requireTarget(broker, name, "deadLetterQueue");
-        var found = broker.find(name).map(QueueReferences::infoOf).or(() -> remote.find(name));
-        if (found.map(QueueInfo::name).orElse(name).equals(source) || (found.isEmpty() && name.matches(source))) {
+        var found = names.find(name).map(QueueReferences::infoOf).or(() -> remote.find(name));
+        if (found.map(QueueInfo::name).orElse(name).equals(source)
+                || (found.isEmpty() && names.ignoresCase() && name.matches(source))) {
             throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "a queue other than the source queue");
         }
         broker.findQualified(source).ifPresent(queue -> queue.requireOtherAddress(name));

@@ -4,29 +4,38 @@ package io.quorummq.core.queue;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.message.QueueName;
+import java.util.Optional;
 
 /**
- * Resolves the queue names in CMQ requests. An extended name must match exactly. For a CMQ name, reading and sending
- * ignore letter case, as CMQ does; deleting, clearing and changing require the exact name, unless the queue {@linkplain
- * Broker#isCaseInsensitive cannot be mistaken} for a JMS or AMQP queue. If one action reports that a name exists
- * (4460/10210), no other action reports that it does not exist (4440/10100).
+ * Resolves the queue names in requests. A name must match exactly, unless it is a CMQ name in a request of CMQ's API.
+ * Reading and sending then ignore letter case, as CMQ does; deleting, clearing and changing require the exact name,
+ * unless the queue {@linkplain Broker#isCaseInsensitive cannot be mistaken} for a JMS or AMQP queue. If one action
+ * reports that a name exists (4460/10210), no other action reports that it does not exist (4440/10100).
  */
-final class QueueNameResolver {
-    private QueueNameResolver() {}
-
-    /** Returns the queue that a send or receive with this name refers to. */
-    static QueueRecord resolve(Broker broker, QueueName name) {
-        return broker.resolve(name).orElseThrow(() -> notFoundError(broker, name));
+record QueueNameResolver(Broker broker, boolean ignoresCase) {
+    /** Returns the queue with this name, or else, if case is ignored, the one whose name differs only in case. */
+    Optional<QueueRecord> find(QueueName name) {
+        return broker.find(name).filter(found -> ignoresCase || found.name().equals(name));
     }
 
-    /** Returns the queue with this name, or else the one whose name differs only in case. */
-    static QueueRecord ignoringCase(Broker broker, QueueName name) {
-        return broker.find(name).orElseThrow(() -> notFoundError(broker, name));
+    /** Returns the queue that a send or receive with this name refers to. */
+    Optional<QueueRecord> findForMessages(QueueName name) {
+        return ignoresCase ? broker.resolve(name) : find(name);
+    }
+
+    /** Works like {@link #find}, but fails if there is no such queue. */
+    QueueRecord get(QueueName name) {
+        return find(name).orElseThrow(() -> notFoundError(name));
+    }
+
+    /** Works like {@link #findForMessages}, but fails if there is no such queue. */
+    QueueRecord getForMessages(QueueName name) {
+        return findForMessages(name).orElseThrow(() -> notFoundError(name));
     }
 
     /** The queue of exactly this name, or the only one that the name can mean. */
-    static QueueRecord unambiguous(Broker broker, QueueName name) {
-        var found = ignoringCase(broker, name);
+    QueueRecord unambiguous(QueueName name) {
+        var found = get(name);
         if (!found.name().equals(name) && !broker.isCaseInsensitive(found)) {
             throw CmqError.QUEUE_EXISTS.because("queueName", name, "the exact name, which is " + found.name());
         }
@@ -34,8 +43,8 @@ final class QueueNameResolver {
     }
 
     /** Throws if the name is not available for a new queue. */
-    static void requireFree(Broker broker, QueueName name) {
-        broker.find(name).ifPresent(found -> {
+    void requireFree(QueueName name) {
+        find(name).ifPresent(found -> {
             throw found.name().equals(name)
                     ? CmqError.QUEUE_EXISTS.because("queueName", name)
                     : CmqError.QUEUE_EXISTS.because(
@@ -46,7 +55,7 @@ final class QueueNameResolver {
         });
     }
 
-    private static CmqException notFoundError(Broker broker, QueueName name) {
+    private CmqException notFoundError(QueueName name) {
         return broker.nameConflict(name)
                 .map(other -> nameTakenError(name, other))
                 .orElseGet(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", name));

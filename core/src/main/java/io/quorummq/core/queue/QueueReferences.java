@@ -35,7 +35,7 @@ public final class QueueReferences {
     /** Answers {@link io.quorummq.core.remote.OtherShards#find} for a name that this shard owns. */
     public QueueInfo findLocal(QueueName name) {
         requireTarget(broker, name, "queueName");
-        return infoOf(QueueNameResolver.ignoringCase(broker, name));
+        return infoOf(queues.names(broker).get(name));
     }
 
     /** Rejects a queue of this shard to which a dead-letter policy or a subscription cannot deliver. */

@@ -49,7 +49,7 @@ public final class CmqTopicService {
         require(Permission.CREATE, name);
         var bytes = checkedBytes(maxMessageBytes.orElse(Math.min(MESSAGE_BYTES_DEFAULT, limits.messageBytes())));
         return account.runSequentially(() -> {
-            broker.find(name).ifPresent(found -> {
+            find(name).ifPresent(found -> {
                 throw CmqError.TOPIC_EXISTS.because(
                         "topicName", name, "a different name, because " + found.name() + " already exists");
             });
@@ -176,13 +176,14 @@ public final class CmqTopicService {
         return topic;
     }
 
-    private static int checkedSize(Topic topic, PublishedMessage message) {
+    private int checkedSize(Topic topic, PublishedMessage message) {
         var size = message.size();
         if (size == 0) {
             throw CmqError.EMPTY_BODY.exception();
         }
-        if (size > topic.maxMessageBytes()) {
-            throw CmqError.MESSAGE_TOO_LARGE.because("message bytes", size, "at most " + topic.maxMessageBytes());
+        var bytesMax = Math.min(topic.maxMessageBytes(), limits.messageBytes());
+        if (size > bytesMax) {
+            throw CmqError.MESSAGE_TOO_LARGE.because("message bytes", size, "at most " + bytesMax);
         }
         return size;
     }
@@ -308,19 +309,27 @@ public final class CmqTopicService {
 
     private Topic findOrThrow(TopicName name) {
         NameRules.requireAllowed(name.value(), limits.strictNames(), CmqError.TOPIC_NAME_FORMAT, "topicName");
-        return broker.find(name.withTenant(account.tenant()))
+        return find(name.withTenant(account.tenant()))
                 .orElseThrow(() -> CmqError.TOPIC_NOT_FOUND.because("topicName", name));
+    }
+
+    private Optional<Topic> find(TopicName name) {
+        return broker.find(name)
+                .filter(topic -> account.ignoresCase() || topic.name().equals(name));
     }
 
     private Subscription findOrThrow(TopicName topic, SubscriptionName name) {
         return broker.subscriptions(findOrThrow(topic)).stream()
-                .filter(subscription -> subscription.name().matches(name))
+                .filter(subscription -> account.ignoresCase()
+                        ? subscription.name().matches(name)
+                        : subscription.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> CmqError.SUBSCRIPTION_NOT_FOUND.because("subscriptionName", name));
     }
 
     private int checkedBytes(int maxMessageBytes) {
-        if (maxMessageBytes < Limits.MESSAGE_BYTES_MIN || maxMessageBytes > limits.messageBytes()) {
+        if (maxMessageBytes != Topic.NO_SIZE_LIMIT
+                && (maxMessageBytes < Limits.MESSAGE_BYTES_MIN || maxMessageBytes > limits.messageBytes())) {
             throw CmqError.OUT_OF_RANGE.because(
                     "maxMsgSize", maxMessageBytes, Limits.MESSAGE_BYTES_MIN + " to " + limits.messageBytes());
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.topic;
 
+import io.quorummq.core.Limits;
 import java.time.Instant;
 
 /**
@@ -20,4 +21,7 @@ public record Topic(
         FilterType filterType,
         boolean trace,
         Instant created,
-        Instant modified) {}
+        Instant modified) {
+    /** The {@code maxMessageBytes} of a topic without a limit of its own. No node accepts a larger body over HTTP. */
+    public static final int NO_SIZE_LIMIT = Limits.DEFAULT.messageBytes();
+}

@@ -19,6 +19,11 @@ public interface TopicCaller {
         return TenantName.DEFAULT;
     }
 
+    /** Returns whether a CMQ name also stands for a topic or subscription whose name differs only in letter case. */
+    default boolean ignoresCase() {
+        return true;
+    }
+
     /** Returns the cache for the caller's lists of topics. */
     default ListCache lists() {
         return new ListCache();

@@ -145,7 +145,7 @@ record NamedQueueClient(CmqClient client, String name) {
                 }
                 throw first;
             }
-            // This error is returned for the name of a subscription and for a name that differs only in letter case.
+            // This error is returned for the name of a subscription.
             var isTaken = CmqErrorResponseException.is(first, CmqError.QUEUE_EXISTS);
             if (!isTaken && !CmqErrorResponseException.is(first, CmqError.QUEUE_NAME_FORMAT)) {
                 throw first;

@@ -99,10 +99,7 @@ public final class QueueCommand implements Runnable {
             @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
             var description = new NamedQueueClient(client, queue).describe();
-            // Only the CMQ actions ignore the letter case of a name.
-            var exactName =
-                    description.members().getOrDefault("queueName", queue).toString();
-            var balance = new NamedQueueClient(client, exactName).balance();
+            var balance = new NamedQueueClient(client, queue).balance();
             if (json) {
                 var members = new LinkedHashMap<>(description.members());
                 balance.ifPresent(found -> members.put("balance", found.members()));
@@ -137,10 +134,7 @@ public final class QueueCommand implements Runnable {
     @Command(
             name = "create",
             mixinStandardHelpOptions = true,
-            description = "Create a queue and print its ID.",
-            footerHeading = "%n",
-            footer =
-                    "Unless the instance has other defaults, the queue deletes messages after four days and rejects bodies above 64 KB. Add retentionSeconds=none and maxMessageBytes=none to remove these limits.")
+            description = "Create a queue and print its ID. It has only the limits that are given.")
     int create(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable

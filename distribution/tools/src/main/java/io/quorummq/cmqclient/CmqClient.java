@@ -3,7 +3,6 @@ package io.quorummq.cmqclient;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
-import io.quorummq.rest.action.queue.AttributeParams;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +61,7 @@ public final class CmqClient implements AutoCloseable {
             RandomGenerator random) {
         this.endpoint = CmqClientEndpoint.of(endpoint);
         this.timeout = settings.timeout();
-        this.form = new SignedFormBuilder(this.endpoint, credential, Map.of(), clock, random.nextInt(1 << 30));
+        this.form = new SignedFormBuilder(this.endpoint, credential, false, clock, random.nextInt(1 << 30));
         this.transport = new PooledTransport(this.endpoint, settings);
     }
 
@@ -76,15 +75,14 @@ public final class CmqClient implements AutoCloseable {
     /** Returns a client whose methods block until the response has arrived. It starts faster than a connection pool. */
     public static CmqClient blocking(URI endpoint, Credential credential, InstantSource clock, RandomGenerator random) {
         var to = CmqClientEndpoint.of(endpoint);
-        return new CmqClient(to, new SignedFormBuilder(to, credential, Map.of(), clock, random.nextInt(1 << 30)), null);
+        return new CmqClient(to, new SignedFormBuilder(to, credential, false, clock, random.nextInt(1 << 30)), null);
     }
 
-    /** Returns the blocking client of the commands, which CMQ's rules for user names and attribute ranges do not bind. */
+    /** Returns the blocking client of the commands, to which CMQ's rules for names, ranges and defaults do not apply. */
     public static CmqClient forCommands(URI endpoint, ClientLogin login, InstantSource clock, RandomGenerator random) {
         var to = CmqClientEndpoint.of(endpoint);
         var signer = login.canSign() ? new Credential(login.user(), login.password()) : null;
-        var form = new SignedFormBuilder(
-                to, signer, Map.of(AttributeParams.NATIVE_RANGES, "1"), clock, random.nextInt(1 << 30));
+        var form = new SignedFormBuilder(to, signer, true, clock, random.nextInt(1 << 30));
         return new CmqClient(to, form, signer == null ? login : null);
     }
 

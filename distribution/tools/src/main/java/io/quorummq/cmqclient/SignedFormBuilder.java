@@ -7,6 +7,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HttpSignature;
 import io.quorummq.core.credential.SignatureMethod;
 import io.quorummq.core.credential.SignedRequest;
+import io.quorummq.rest.action.NativeRequests;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,7 +23,7 @@ final class SignedFormBuilder {
 
     private final CmqClientEndpoint endpoint;
     private final @Nullable Credential credential;
-    private final Map<String, String> common;
+    private final boolean isNative;
     private final HttpSignature signature = new HttpSignature();
     private final InstantSource clock;
     private final AtomicInteger nonce;
@@ -32,15 +33,15 @@ final class SignedFormBuilder {
      * Creates the builder.
      *
      * @param credential null if the transport authenticates the calls with a password instead
-     * @param common parameters to add to every call
+     * @param isNative whether the calls are {@linkplain NativeRequests native requests}
      */
     SignedFormBuilder(
             CmqClientEndpoint endpoint,
             @Nullable Credential credential,
-            Map<String, String> common,
+            boolean isNative,
             InstantSource clock,
             int firstNonce) {
-        this.common = common;
+        this.isNative = isNative;
         this.endpoint = endpoint;
         this.credential = credential;
         this.clock = clock;
@@ -54,7 +55,9 @@ final class SignedFormBuilder {
     /** Returns the body of the POST request. */
     byte[] of(String action, Map<String, String> parameters) {
         var all = new HashMap<>(parameters);
-        all.putAll(common);
+        if (isNative) {
+            NativeRequests.mark(action, all);
+        }
         all.put("Action", action);
         if (tenant != null) {
             all.putIfAbsent("tenant", tenant);

@@ -8,6 +8,7 @@ import io.quorummq.core.queue.CmqQueue;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.RequestParams;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,9 +19,6 @@ import java.util.Set;
 
 /** Parses queue attributes from request parameters, and formats them as response members. */
 public final class AttributeParams {
-    /** The parameter whose presence selects {@link AttributeRanges#NATIVE}. Earlier versions ignore it. */
-    public static final String NATIVE_RANGES = "NativeRanges";
-
     /**
      * The value that unsets an attribute. CMQ has no such value. An empty value, which SDKs send for attributes that
      * they do not set, changes nothing.
@@ -43,9 +41,7 @@ public final class AttributeParams {
      */
     public static AttributeChanges changes(RequestParams params, QueueAttributes current) {
         return changes(
-                params,
-                current,
-                params.all().containsKey(NATIVE_RANGES) ? AttributeRanges.NATIVE : AttributeRanges.CMQ);
+                params, current, NativeRequests.isMarked(params.all()) ? AttributeRanges.NATIVE : AttributeRanges.CMQ);
     }
 
     private static AttributeChanges changes(RequestParams params, QueueAttributes current, AttributeRanges ranges) {

@@ -10,7 +10,7 @@ import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
-/** Creates a queue with the given attributes, and the instance's defaults for the others. */
+/** Creates a queue with the given attributes, and the defaults of CMQ's API for the others. */
 public final class CreateQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {

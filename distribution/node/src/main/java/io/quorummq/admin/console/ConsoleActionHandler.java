@@ -2,7 +2,7 @@
 package io.quorummq.admin.console;
 
 import io.quorummq.core.credential.Credential;
-import io.quorummq.rest.action.queue.AttributeParams;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.ClientConnection;
@@ -85,7 +85,7 @@ public final class ConsoleActionHandler {
         var parameters = new HashMap<>(form);
         parameters.put("Action", action);
         parameters.put("SecretId", user.account());
-        parameters.put(AttributeParams.NATIVE_RANGES, "1");
+        NativeRequests.mark(action, parameters);
         var id = requests.nextId();
         requests.inFlight().requestStarted();
         Request.addCompletionListener(

@@ -39,23 +39,16 @@
       <acceptor name="amqp">tcp://${quorummq.host:127.0.0.1}:${quorummq.amqp.port:5672}?protocols=AMQP;useEpoll=true;tcpSendBufferSize=1048576;tcpReceiveBufferSize=1048576;connectionsAllowed=10000;amqpCredits=1000;amqpLowCredits=300;amqpMinLargeMessageSize=102400</acceptor>
     </acceptors>
 
+    <!--
+      Built in, unless a setting says otherwise: a new name is a queue, nothing is deleted automatically, dead letters go to DLQ,
+      and expired messages go to ExpiryQueue. See docs/features/dead-letter-queues.md.
+    -->
     <address-settings>
       <address-setting match="activemq.management.#">
-        <dead-letter-address>DLQ</dead-letter-address>
-        <expiry-address>ExpiryQueue</expiry-address>
         <auto-create-queues>true</auto-create-queues>
         <auto-create-addresses>true</auto-create-addresses>
       </address-setting>
       <address-setting match="#">
-        <!-- Sending to an unknown address creates a queue, never a topic without subscribers. -->
-        <default-address-routing-type>ANYCAST</default-address-routing-type>
-        <default-queue-routing-type>ANYCAST</default-queue-routing-type>
-        <auto-create-addresses>true</auto-create-addresses>
-        <auto-create-queues>true</auto-create-queues>
-        <auto-delete-addresses>false</auto-delete-addresses>
-        <auto-delete-queues>false</auto-delete-queues>
-        <dead-letter-address>DLQ</dead-letter-address>
-        <expiry-address>ExpiryQueue</expiry-address>
         <redelivery-delay>0</redelivery-delay>
         <max-delivery-attempts>10</max-delivery-attempts>
         <!-- Limits per address. Paging starts earlier when the node's memory budget runs low: see docs/deployment/sizing.md. -->
@@ -64,22 +57,11 @@
         <page-size-bytes>10M</page-size-bytes>
         <max-read-page-bytes>20M</max-read-page-bytes>
         <max-read-page-messages>20000</max-read-page-messages>
-        <address-full-policy>PAGE</address-full-policy>
-        <disk-full-policy>FAIL</disk-full-policy>
       </address-setting>
     </address-settings>
 
     <addresses>
-      <address name="DLQ">
-        <anycast>
-          <queue name="DLQ"/>
-        </anycast>
-      </address>
-      <address name="ExpiryQueue">
-        <anycast>
-          <queue name="ExpiryQueue"/>
-        </anycast>
-      </address>
+      <!-- Queues and topics that must always exist. -->
     </addresses>
 
     <broker-plugins>

@@ -226,10 +226,14 @@ final class ConfigCommandTest {
 
     @Test
     @Order(5)
-    void applyWithoutATerminalOnlyWarnsBeforeItEmptiesASection() throws IOException {
+    void applyWithoutATerminalNeedsYesToEmptyASection() throws IOException {
         var emptied = file(xml -> xml.replaceFirst("(?s)<address-settings>.*</address-settings>", ""));
 
-        assertThat(cluster.command("config", "apply", emptied))
+        var unconfirmed = cluster.commandOn("n1", "config", "apply", emptied);
+
+        assertThat(unconfirmed.exitCode()).isOne();
+        assertThat(unconfirmed.output()).contains("nothing was changed", "add --yes");
+        assertThat(cluster.command("config", "apply", emptied, "--yes"))
                 .contains("warning: the file removes all entries of <address-settings>", "Applied revision");
 
         cluster.command("config", "rollback", "--yes");

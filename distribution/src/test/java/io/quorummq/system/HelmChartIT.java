@@ -69,7 +69,6 @@ final class HelmChartIT {
     /** A chart cannot read files outside its directory. */
     @ParameterizedTest
     @CsvSource({
-        "../etc/broker.xml",
         "src/dist/monitoring/prometheus-rules.yaml",
         "src/dist/monitoring/grafana-dashboard.json"
     })
@@ -77,6 +76,15 @@ final class HelmChartIT {
         assertThat(Path.of(CHART, "files").resolve(original.getFileName()))
                 .as("run in distribution/: cp %s %s/files/", original, CHART)
                 .hasSameBinaryContentAs(original);
+    }
+
+    /** During an upgrade, a pod of 0.5.0 that restarts reads the new chart's file, so that spells out the built-in routing. */
+    @Test
+    void brokerXmlInChartEqualsItsOriginalExceptForTheAddresses() throws Exception {
+        var addresses = "(?s)</acceptors>.*</addresses>";
+
+        assertThat(Files.readString(Path.of(CHART, "files/broker.xml")).replaceFirst(addresses, ""))
+                .isEqualTo(Files.readString(Path.of("../etc/broker.xml")).replaceFirst(addresses, ""));
     }
 
     @Test

@@ -28,14 +28,17 @@ record ConfigChange(LiveSettings settings, BrokerDocument document, boolean isOu
 
     int apply(ConfirmationPrompt consent) {
         var report = preview();
-        // Destructive changes get their own question. Without a terminal, the warning is all.
+        // Destructive changes get their own question.
         if (report.faults().isEmpty()
                 && report.risks().isEmpty()
                 && !report.warnings().isEmpty()
                 && !SettingsWarnings.emptiedSections(BrokerDocument.parse(settings.currentXml()), document)
-                        .isEmpty()
-                && !consent.confirm("Remove these settings?").orElse(true)) {
-            throw new IllegalStateException("nothing was changed, because the removal was not confirmed");
+                        .isEmpty()) {
+            var answer = consent.confirm("Remove these settings?");
+            if (!answer.orElse(false)) {
+                throw new IllegalStateException("nothing was changed, because the removal was not confirmed"
+                        + (answer.isEmpty() ? "; add --yes to remove these settings" : ""));
+            }
         }
         return apply(report.revision(), null, report, consent);
     }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
+import java.util.Objects;
+import io.quorummq.core.artemis.extension.BuiltInRouting;
 import java.util.LinkedHashSet;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.server.JournalType;
@@ -39,17 +41,10 @@ final class ArtemisDefaults {
                 .setAcceptorConfigurations(new LinkedHashSet<>());
     }
 
-    /**
-     * Sets the address defaults after the file is parsed. Unless the file specifies otherwise, producers are rejected
-     * rather than blocked when the disk is full.
-     */
+    /** Sets the address defaults that the parsed file does not override. */
     static void applyAfterParsing(Configuration artemis) {
-        var all = artemis.getAddressSettings()
-                .computeIfAbsent(
-                        artemis.getWildcardConfiguration().getAnyWordsString(), match -> new AddressSettings());
-        if (all.getDiskFullMessagePolicy() == null) {
-            all.setDiskFullMessagePolicy(DiskFullMessagePolicy.FAIL);
-        }
+        BuiltInRouting.addTo(artemis);
+        var all = Objects.requireNonNull(artemis.getAddressSettings().get(artemis.getWildcardConfiguration().getAnyWordsString()));
         if (all.getInitialQueueBufferSize() == null) {
             all.setInitialQueueBufferSize(QUEUE_BUFFER_MESSAGES);
         }

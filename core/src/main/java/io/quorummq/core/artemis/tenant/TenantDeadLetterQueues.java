@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.tenant;
 
+import io.quorummq.core.artemis.extension.BuiltInRouting;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
@@ -14,11 +15,11 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 /** Manages a tenant's own {@code DLQ} and {@code ExpiryQueue}. */
 record TenantDeadLetterQueues(ActiveMQServer server, TenantName tenant) {
     private SimpleString deadLetterAddress() {
-        return SimpleString.of(tenant.addressOf("DLQ"));
+        return SimpleString.of(tenant.addressOf(BuiltInRouting.DEAD_LETTER_QUEUE.toString()));
     }
 
     private SimpleString expiryAddress() {
-        return SimpleString.of(tenant.addressOf("ExpiryQueue"));
+        return SimpleString.of(tenant.addressOf(BuiltInRouting.EXPIRY_QUEUE.toString()));
     }
 
     /** Returns true for the name of every tenant's queues, qualified or not, and for few other names. */

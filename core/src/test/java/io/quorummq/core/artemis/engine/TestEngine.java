@@ -225,7 +225,7 @@ public final class TestEngine implements AutoCloseable {
             Files.writeString(file, edit.apply(BROKER_XML.formatted(port, settings)));
             var own = BrokerConfiguration.read(file, home);
             var started = new EmbeddedArtemis(
-                    applied == null ? own.forShard(shard) : own.forShard(shard, applied),
+                    withoutExpiryQueue(applied == null ? own.forShard(shard) : own.forShard(shard, applied)),
                     engineSettings,
                     alarm,
                     storage,
@@ -306,7 +306,16 @@ public final class TestEngine implements AutoCloseable {
     }
 
     private BrokerConfiguration forReload(AppliedSettings revision) {
-        return BrokerConfiguration.read(home.resolve("broker.xml"), home).forReload(revision);
+        return withoutExpiryQueue(BrokerConfiguration.read(home.resolve("broker.xml"), home).forReload(revision));
+    }
+
+    /** Leaves DLQ as the only queue where the fixture's own settings apply. A test that needs ExpiryQueue creates it. */
+    private BrokerConfiguration withoutExpiryQueue(BrokerConfiguration configuration) {
+        var xml = applied == null ? edit.apply(BROKER_XML) : applied.xml();
+        if (xml.contains(">ExpiryQueue<") && !xml.matches("(?s).*name=.ExpiryQueue.*")) {
+            configuration.artemis().getAddressConfigurations().removeIf(any -> any.getName().equals("ExpiryQueue"));
+        }
+        return configuration;
     }
 
     /** Restarts the engine as that of the given shard, which has its own files. */

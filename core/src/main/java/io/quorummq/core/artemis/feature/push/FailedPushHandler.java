@@ -55,8 +55,10 @@ final class FailedPushHandler {
             throws Exception {
         var target = own.map(QueueAddress::of)
                 .filter(name -> server.locateQueue(name) != null || owners.isRemote(name.toString()))
-                .map(Target::queue)
-                .or(() -> deadLetters.targets().configured(queue));
+                .map(Target::queue);
+        if (target.isEmpty()) {
+            target = deadLetters.targets().configuredOrCreated(queue, ref.getMessage());
+        }
         if (target.isPresent()) {
             return deadLetters.move(queue, ref, target.get(), reason, false) ? Outcome.KEPT : Outcome.STAYS;
         }

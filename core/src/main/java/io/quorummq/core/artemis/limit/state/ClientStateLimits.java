@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit.state;
 
+import io.quorummq.core.artemis.extension.BuiltInRouting;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
@@ -36,8 +37,9 @@ public final class ClientStateLimits implements EnginePart {
         this.server = server;
         this.quarterBytes = budget.bytes(Share.CLIENT_STATE) / 4;
         this.pagingStores = new UnusedPagingStoreCleaner(server, quarterBytes / 2);
-        MatchCache.install(server.getAddressSettingsRepository(), quarterBytes);
-        MatchCache.install(server.getSecurityRepository(), quarterBytes);
+        // A management client can replace or remove the setting for all addresses, which holds the built-in ones.
+        MatchCache.install(server.getAddressSettingsRepository(), quarterBytes, BuiltInRouting::completeMatch);
+        MatchCache.install(server.getSecurityRepository(), quarterBytes, roles -> {});
     }
 
     @Override

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit.state;
 
+import java.util.function.Consumer;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,19 +17,26 @@ final class MatchCache<T> extends ConcurrentHashMap<String, T> {
     private static final int ENTRY_BYTES = 450;
 
     private final long bytesMax;
+    private final transient Consumer<T> completion;
     private final AtomicLong bytes = new AtomicLong();
 
-    private MatchCache(long bytesMax) {
+    private MatchCache(long bytesMax, Consumer<T> completion) {
+        this.completion = completion;
         this.bytesMax = bytesMax;
     }
 
-    /** Replaces the repository's cache. Must be called before the server starts. */
-    static void install(HierarchicalRepository<?> repository, long bytesMax) {
-        ArtemisFields.REPOSITORY_CACHE.set(repository, new MatchCache<>(bytesMax));
+    /**
+     * Replaces the repository's cache. Must be called before the server starts.
+     *
+     * @param completion fills in the defaults of a match before it is used
+     */
+    static <T> void install(HierarchicalRepository<T> repository, long bytesMax, Consumer<T> completion) {
+        ArtemisFields.REPOSITORY_CACHE.set(repository, new MatchCache<>(bytesMax, completion));
     }
 
     @Override
     public T put(String address, T match) {
+        completion.accept(match);
         if (bytes.addAndGet(ENTRY_BYTES + 2L * address.length()) > bytesMax) {
             clear();
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.deadletter;
 
+import io.quorummq.core.artemis.extension.BuiltInRouting;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.Optional;
@@ -58,6 +59,15 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
         return isUsable ? Optional.of(new Target(address, true)) : Optional.empty();
     }
 
+    /** Works like {@link #configured}, but creates a missing queue, for a message that cannot stay where it is. */
+    public Optional<Target> configuredOrCreated(Queue queue, Message message) throws Exception {
+        var address = settingsOf(queue.getAddress()).getDeadLetterAddress();
+        if (address != null && !address.isEmpty() && !isOwnAddress(queue, address) && configured(queue).isEmpty()) {
+            lastResort(address, message);
+        }
+        return configured(queue);
+    }
+
     private static boolean isOwnAddress(Queue queue, SimpleString address) {
         return address.equals(queue.getAddress())
                 || address.equals(CompositeAddress.toFullyQualified(queue.getAddress(), queue.getName()));
@@ -76,7 +86,7 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
                 configured != null && !configured.isEmpty() && !owners.isForeign(owners.of(configured.toString()));
         return isUsable
                 ? configured
-                : SimpleString.of(owners.of(address.toString()).addressOf("DLQ"));
+                : SimpleString.of(owners.of(address.toString()).addressOf(BuiltInRouting.DEAD_LETTER_QUEUE.toString()));
     }
 
     /**

@@ -294,6 +294,7 @@ public final class MessageRouter implements SendStep {
                 message.setAddress(routing.address);
             }
             if (context.getQueueCount() > 0) {
+                preferAutomaticQueue(routing);
                 leaveOutFullAddresses(routing);
                 routing.root.stored += context.getContexListing().size();
             } else if (!routing.isReplaced && routing.origin != Origin.OTHER) {
@@ -316,6 +317,21 @@ public final class MessageRouter implements SendStep {
                 || routing.dropsQueueName
                 || (routing.only != null && routing.origin != Origin.RETRY);
         return !isDirect && !routing.isRedirected && !routing.isReplaced && targets.redirects(routing.address);
+    }
+
+    /** Keeps a dead letter or an expired message that has an automatic queue out of the general queue of the address. */
+    private static void preferAutomaticQueue(Routing routing) {
+        var context = routing.context;
+        if (context.getQueueCount() < 2 || !(routing.leavesQueue() || routing.origin == Origin.FORWARDED)) {
+            return;
+        }
+        var queues = queuesOf(context);
+        if (queues.stream().anyMatch(queue -> QueueAddress.collectedAddress(queue).isPresent())) {
+            context.clear().setReusable(false);
+            queues.stream()
+                    .filter(queue -> !QueueAddress.isPlain(queue))
+                    .forEach(queue -> context.addQueue(queue.getAddress(), queue));
+        }
     }
 
     /**

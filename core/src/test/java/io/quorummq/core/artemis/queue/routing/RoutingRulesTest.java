@@ -176,7 +176,7 @@ final class RoutingRulesTest {
     }
 
     @Test
-    void automaticDeadLetterQueueIsFilledBesideTheSharedOne() throws Exception {
+    void automaticDeadLetterQueueIsFilledInsteadOfTheSharedOne() throws Exception {
         broker.configure(
                 source,
                 settings ->
@@ -186,8 +186,8 @@ final class RoutingRulesTest {
             broker.send(source);
             broker.rollBack(source);
 
-            broker.awaitCount(dead, count);
             broker.awaitCount("DLQ." + source, count);
+            assertThat(broker.count(dead)).isZero();
         }
     }
 

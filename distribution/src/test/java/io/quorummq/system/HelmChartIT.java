@@ -68,10 +68,7 @@ final class HelmChartIT {
 
     /** A chart cannot read files outside its directory. */
     @ParameterizedTest
-    @CsvSource({
-        "src/dist/monitoring/prometheus-rules.yaml",
-        "src/dist/monitoring/grafana-dashboard.json"
-    })
+    @CsvSource({"src/dist/monitoring/prometheus-rules.yaml", "src/dist/monitoring/grafana-dashboard.json"})
     void copyInChartEqualsItsOriginal(Path original) {
         assertThat(Path.of(CHART, "files").resolve(original.getFileName()))
                 .as("run in distribution/: cp %s %s/files/", original, CHART)

@@ -24,7 +24,6 @@ public enum MessageEnd implements QueueBalance.Reason {
     PURGED(Kind.EXPECTED_DROP, "purged or discarded on request"),
     QUEUE_DELETED(Kind.EXPECTED_DROP, "deleted together with a queue or subscription"),
     PUSH_FAILED(Kind.EXPECTED_DROP, "discarded after the last failed push"),
-    HALF_UNRESOLVED(Kind.EXPECTED_DROP, "rolled back after check-backs without a response"),
     REPLY_FAILED(Kind.EXPECTED_DROP, "dropped on the way to a temporary queue of another shard"),
 
     UNROUTABLE(Kind.UNEXPECTED_DROP, "accepted by neither a queue nor a dead-letter queue"),

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
-import java.util.Objects;
 import io.quorummq.core.artemis.extension.BuiltInRouting;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.server.JournalType;
-import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
-import org.apache.activemq.artemis.core.settings.impl.DiskFullMessagePolicy;
 
 /** Applies QuorumMQ's disk and journal defaults to a {@code broker.xml} that does not specify these settings. */
 final class ArtemisDefaults {
@@ -44,7 +42,8 @@ final class ArtemisDefaults {
     /** Sets the address defaults that the parsed file does not override. */
     static void applyAfterParsing(Configuration artemis) {
         BuiltInRouting.addTo(artemis);
-        var all = Objects.requireNonNull(artemis.getAddressSettings().get(artemis.getWildcardConfiguration().getAnyWordsString()));
+        var all = Objects.requireNonNull(artemis.getAddressSettings()
+                .get(artemis.getWildcardConfiguration().getAnyWordsString()));
         if (all.getInitialQueueBufferSize() == null) {
             all.setInitialQueueBufferSize(QUEUE_BUFFER_MESSAGES);
         }

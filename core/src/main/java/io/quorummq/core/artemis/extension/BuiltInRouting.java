@@ -25,8 +25,8 @@ public final class BuiltInRouting {
         complete(settings.computeIfAbsent(
                 artemis.getWildcardConfiguration().getAnyWordsString(), match -> new AddressSettings()));
         if (settings.values().stream()
-                .anyMatch(any ->
-                        DEAD_LETTER_QUEUE.equals(any.getDeadLetterAddress()) && !any.isAutoCreateDeadLetterResources())) {
+                .anyMatch(any -> DEAD_LETTER_QUEUE.equals(any.getDeadLetterAddress())
+                        && !any.isAutoCreateDeadLetterResources())) {
             declare(artemis, DEAD_LETTER_QUEUE);
         }
         if (settings.values().stream()

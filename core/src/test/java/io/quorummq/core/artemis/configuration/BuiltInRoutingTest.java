@@ -56,7 +56,10 @@ final class BuiltInRoutingTest {
             await().until(() -> engine.broker().dropped(MessageEnd.EXPIRED) == 1);
             assertThat(engine.gate("DLQ")).isNull();
             assertThat(engine.gate("ExpiryQueue")).isNull();
-            assertThat(engine.server().getAddressSettingsRepository().getMatch("new").getDefaultQueueRoutingType())
+            assertThat(engine.server()
+                            .getAddressSettingsRepository()
+                            .getMatch("new")
+                            .getDefaultQueueRoutingType())
                     .isEqualTo(RoutingType.MULTICAST);
         }
     }
@@ -102,10 +105,12 @@ final class BuiltInRoutingTest {
         }
         sendExpiring(engine);
 
-        await().until(() -> engine.gate("invoices") != null && engine.gate("invoices").getMessageCount() == 1);
+        await().until(() ->
+                engine.gate("invoices") != null && engine.gate("invoices").getMessageCount() == 1);
         assertThat(engine.take("ExpiryQueue", 1)).containsExactly("late");
         assertThat(engine.gate("invoices").isAutoDelete()).isFalse();
-        assertThat(engine.gate(engine.gate("jobs").getDeadLetterAddress().toString())).isNotNull();
+        assertThat(engine.gate(engine.gate("jobs").getDeadLetterAddress().toString()))
+                .isNotNull();
     }
 
     private static void sendExpiring(TestEngine engine) throws JMSException {

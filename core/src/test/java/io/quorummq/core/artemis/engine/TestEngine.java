@@ -306,14 +306,18 @@ public final class TestEngine implements AutoCloseable {
     }
 
     private BrokerConfiguration forReload(AppliedSettings revision) {
-        return withoutExpiryQueue(BrokerConfiguration.read(home.resolve("broker.xml"), home).forReload(revision));
+        return withoutExpiryQueue(
+                BrokerConfiguration.read(home.resolve("broker.xml"), home).forReload(revision));
     }
 
     /** Leaves DLQ as the only queue where the fixture's own settings apply. A test that needs ExpiryQueue creates it. */
     private BrokerConfiguration withoutExpiryQueue(BrokerConfiguration configuration) {
         var xml = applied == null ? edit.apply(BROKER_XML) : applied.xml();
         if (xml.contains(">ExpiryQueue<") && !xml.matches("(?s).*name=.ExpiryQueue.*")) {
-            configuration.artemis().getAddressConfigurations().removeIf(any -> any.getName().equals("ExpiryQueue"));
+            configuration
+                    .artemis()
+                    .getAddressConfigurations()
+                    .removeIf(any -> any.getName().equals("ExpiryQueue"));
         }
         return configuration;
     }

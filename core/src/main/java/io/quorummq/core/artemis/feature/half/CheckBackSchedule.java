@@ -92,6 +92,14 @@ final class CheckBackSchedule {
         add(half);
     }
 
+    /** Keeps an abandoned message for a while longer, because it could not be dead-lettered. */
+    void postpone(HalfMessage half, long now) {
+        remove(half);
+        // A message whose check-back was never fetched stays due for it.
+        half.nextQuery = now + PAUSE_MILLIS_MAX - (half.queries >= queriesMax.getAsLong() ? 0 : UNHEARD_MILLIS_MAX);
+        add(half);
+    }
+
     List<HalfMessage> abandoned(int max, long now) {
         return Stream.concat(
                         until(now, askedLast),

@@ -4,16 +4,20 @@ package io.quorummq.core.artemis.feature.half;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.LogLimiter;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.half.CheckBackPolls.Poll;
 import io.quorummq.core.artemis.feature.remote.RemoteCheckBacks;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.balance.Drops;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
+import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
@@ -64,7 +68,10 @@ final class HalfMessageQueue implements HalfMessages {
     /** The number of producers whose check-backs may be on their way to other shards. */
     private static final int REMOTE_LISTENERS_MAX = 100;
 
+    private static final String UNRESOLVED = "half message that was neither committed nor rolled back";
+
     private final ActiveMQServer server;
+    private final LogLimiter warnings;
     private final GateQueue queue;
     private final SendPolicy policy;
     private final HalfMessageMemory memory;
@@ -98,6 +105,7 @@ final class HalfMessageQueue implements HalfMessages {
         this.policy = policy;
         this.memory = memory;
         this.clock = clock;
+        this.warnings = new LogLimiter(Duration.ofMinutes(1), clock);
         this.drops = drops;
         this.managers = managers;
         this.journal = new HalfMessageJournal(server.getStorageManager());
@@ -214,9 +222,10 @@ final class HalfMessageQueue implements HalfMessages {
 
     private CompletableFuture<Boolean> decide(HalfMessage half, boolean commits) {
         try {
-            return storeDecision(half, commits);
+            return storeDecision(half, commits, commits ? tx -> enqueue(half, tx) : tx -> {});
         } catch (CmqException refused) {
-            // The producer did respond, and a TCP producer never sees the error, so the message must not be rolled back
+            // The producer did respond, and a TCP producer never sees the error, so the message must not be
+            // dead-lettered
             // for lack of a response.
             checkBacks.resetAttempts(half);
             BackgroundTasks.logFailure(
@@ -226,11 +235,9 @@ final class HalfMessageQueue implements HalfMessages {
         }
     }
 
-    private CompletableFuture<Boolean> storeDecision(HalfMessage half, boolean commits) {
+    private CompletableFuture<Boolean> storeDecision(HalfMessage half, boolean commits, TransactionalWrite effect) {
         var decision = write(commits, tx -> {
-                    if (commits) {
-                        enqueue(half, tx);
-                    }
+                    effect.in(tx);
                     journal.delete(tx, half);
                 })
                 .thenApply(committed -> {
@@ -320,7 +327,7 @@ final class HalfMessageQueue implements HalfMessages {
         });
     }
 
-    /** Sends the check-backs that are due, and rolls back the messages whose producers never responded. */
+    /** Sends the check-backs that are due, and dead-letters the messages whose producers never responded. */
     synchronized void runCheckBacks(RemoteCheckBacks otherShards) {
         polls.all().forEach(this::serve);
         var listeners = new ArrayList<>(checkBacks.listeners());
@@ -334,16 +341,36 @@ final class HalfMessageQueue implements HalfMessages {
                 askElsewhere(listener, otherShards);
             }
         }
-        var abandoned = checkBacks.abandoned(MESSAGES_PER_SCAN_MAX, clock.millis());
-        if (!abandoned.isEmpty()) {
-            LOG.warn(
-                    "Queue {}: rolling back {} half messages because their producers did not respond"
-                            + " to check-backs; the first is message {} from {}",
-                    queue.getName(),
-                    abandoned.size(),
-                    abandoned.get(0).id,
-                    abandoned.get(0).sender.account());
-            abandoned.forEach(half -> rollBack(half, MessageEnd.HALF_UNRESOLVED));
+        checkBacks.abandoned(MESSAGES_PER_SCAN_MAX, clock.millis()).forEach(this::deadLetter);
+    }
+
+    /** Keeps a message whose producer may have committed its own transaction, so that an operator can decide. */
+    private void deadLetter(HalfMessage half) {
+        try {
+            BackgroundTasks.logFailure(
+                    storeDecision(half, false, tx -> storeDeadLetter(half, tx)),
+                    "dead-lettering of half message " + half.id);
+            if (warnings.allows()) {
+                LOG.warn(
+                        "Queue {}: dead-lettered half message {} from {}, because its producer did not respond to check-backs",
+                        queue.getName(),
+                        half.id,
+                        half.sender.account());
+            }
+        } catch (RuntimeException e) {
+            checkBacks.postpone(half, clock.millis());
+            DeadLetters.of(server).warnOfKept(queue, half.id, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void storeDeadLetter(HalfMessage half, Transaction tx) throws Exception {
+        var deadLetters = DeadLetters.of(server);
+        var message = journal.decode(half).setMessageID(half.id);
+        var isStored = deadLetters.storeInstead(queue, message, UNRESOLVED, tx)
+                || deadLetters.storeUndeliverableCopy(
+                        message, new Undeliverable(QueueAddress.destinationOf(queue), UNRESOLVED, false, false), tx);
+        if (!isStored) {
+            throw new IllegalStateException("no dead-letter queue accepts it");
         }
     }
 
@@ -384,18 +411,16 @@ final class HalfMessageQueue implements HalfMessages {
         BackgroundTasks.logFailure(asked, "check-backs to " + replies.getName());
     }
 
-    private void rollBack(HalfMessage half, MessageEnd end) {
+    private void rollBack(HalfMessage half) {
         var dropped = decide(half, false)
-                .thenRun(() -> drops.record(end, queue.getAddress(), queue, journal.decode(half), null));
+                .thenRun(() ->
+                        drops.record(MessageEnd.QUEUE_DELETED, queue.getAddress(), queue, journal.decode(half), null));
         BackgroundTasks.logFailure(dropped, "rollback of half message " + half.id);
     }
 
     /** Rolls back all undecided messages because the queue was deleted. */
     synchronized void delete() {
-        byId.values().stream()
-                .filter(half -> half.decision == null)
-                .toList()
-                .forEach(half -> rollBack(half, MessageEnd.QUEUE_DELETED));
+        byId.values().stream().filter(half -> half.decision == null).toList().forEach(this::rollBack);
     }
 
     /** Fails all pending and future polls for check-backs. */

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.queue.QueueAttribute;
@@ -14,12 +15,16 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets JMS and AMQP producers prepare, commit and roll back half (transactional) messages through two message
@@ -28,6 +33,8 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 public final class JmsHalfMessageHandler {
     static final String ID = "CMQ_TRANSACTION_ID";
     private static final String STEP = "CMQ_TRANSACTION";
+    private static final SimpleString CORE_STEP = SimpleString.of(STEP);
+    private static final String QUERY = "query";
     private static final String QUEUE = "CMQ_QUEUE";
     private static final int ID_LENGTH_MAX = 256;
 
@@ -50,18 +57,38 @@ public final class JmsHalfMessageHandler {
         this.queues = queues;
     }
 
-    /**
-     * Returns whether the message is a prepare, commit or rollback request. The queue's attribute is checked first, to
-     * avoid decoding the properties of every AMQP message.
-     */
-    public static boolean isTransactionRequest(GateQueue queue, Message message) {
-        var record = queue.rules().record();
-        return record.isPresent() && QueueAttribute.TRANSACTION.of(record.get().attributes()) == 1 && hasStep(message);
+    /** Returns whether the message is a prepare, commit or rollback request. A check-back is an ordinary message. */
+    public static boolean isRequest(Message message) {
+        try {
+            var step = stepOf(message);
+            return step != null && !QUERY.equals(step.toString());
+        } catch (RuntimeException | StackOverflowError malformed) {
+            return false; // A later step rejects the message for that.
+        }
     }
 
-    /** Returns whether a queue with transactions would take the message for a prepare, commit or rollback request. */
-    public static boolean hasStep(Message message) {
-        return message.containsProperty(STEP);
+    /** Does not keep the decoded properties of an AMQP message, which would add to its memory in the queue. */
+    private static @Nullable Object stepOf(Message message) {
+        if (message instanceof AMQPStandardMessage amqp
+                && AMQPMessageBrokerAccessor.getDecodedApplicationProperties(amqp) == null) {
+            var properties = amqp.getApplicationProperties();
+            return properties == null || properties.getValue() == null
+                    ? null
+                    : properties.getValue().get(STEP);
+        }
+        return message instanceof ICoreMessage ? message.getObjectProperty(CORE_STEP) : message.getObjectProperty(STEP);
+    }
+
+    /** Returns whether the queue has the attribute {@code transaction=1}. */
+    public static boolean takesRequests(GateQueue queue) {
+        var record = queue.rules().record();
+        return record.isPresent() && QueueAttribute.TRANSACTION.of(record.get().attributes()) == 1;
+    }
+
+    /** Returns the error for a request to any other destination, which would deliver it as an ordinary message. */
+    public static SendRejectedException notTakenBy(SimpleString destination) {
+        return new SendRejectedException("the property " + STEP + " is not allowed for " + destination
+                + "; allowed: for a queue with the attribute transaction=1");
     }
 
     /** Returns whether a request carries a new message, as opposed to the decision about one. */
@@ -132,7 +159,7 @@ public final class JmsHalfMessageHandler {
 
     static Message query(String key, String queue, long id) {
         return new CoreMessage(id, 256)
-                .putStringProperty(STEP, "query")
+                .putStringProperty(STEP, QUERY)
                 .putStringProperty(ID, key)
                 .putStringProperty(QUEUE, queue);
     }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit.state;
 
-import java.util.function.Consumer;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.activemq.artemis.core.settings.HierarchicalRepository;
 
 /**

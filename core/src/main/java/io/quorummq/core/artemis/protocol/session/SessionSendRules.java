@@ -87,9 +87,13 @@ record SessionSendRules(
             throw ActiveMQMessageBundle.BUNDLE.noAddress();
         }
         var bare = session.removePrefix(named);
+        var isHalf = JmsHalfMessageHandler.isRequest(message);
         try {
             queueRules.checkName(bare);
             if (shardRules.isRemoteTemporary(bare)) {
+                if (isHalf) {
+                    throw reject(tx, message, JmsHalfMessageHandler.notTakenBy(bare));
+                }
                 applyPolicies(tx, bare, message, false);
                 // The owner applies the rules for producers, but only this shard knows the IDs that it has substituted.
                 admission.requestIds().beforeSend(session, tx, message, bare);
@@ -103,7 +107,7 @@ record SessionSendRules(
                                 session.commitsEachSend() ? null : tx);
                 return Optional.empty();
             }
-            checkDestination(bare, message);
+            checkDestination(bare, isHalf);
             if (usage.isCore()
                     && session.getRoutingTypeFromPrefix(named, routing) == null
                     && !shardRules.isRemote(bare)) {
@@ -125,11 +129,16 @@ record SessionSendRules(
                 var prefix = session.getRoutingTypeFromPrefix(address == null ? named : address, null);
                 var destination = others.sends()
                         .to(own, prefix == null ? routing : prefix, prefix != null || message.getRoutingType() != null);
-                return admitRemote(tx, others.sends(), destination, message) ? Optional.of(named) : Optional.empty();
+                return admitRemote(tx, others.sends(), destination, message, isHalf)
+                        ? Optional.of(named)
+                        : Optional.empty();
             }
-            var isHalf = queue != null
-                    && routing != RoutingType.MULTICAST
-                    && JmsHalfMessageHandler.isTransactionRequest(queue, message);
+            if (isHalf
+                    && (queue == null
+                            || routing == RoutingType.MULTICAST
+                            || !JmsHalfMessageHandler.takesRequests(queue))) {
+                throw JmsHalfMessageHandler.notTakenBy(own);
+            }
             if (!isHalf || JmsHalfMessageHandler.isPreparation(message)) {
                 applyPolicies(tx, own, message, !session.skipsPermissions());
             }
@@ -147,13 +156,13 @@ record SessionSendRules(
 
     /** Returns true if the message is to be forwarded, and false for a half message, which its owner has then handled. */
     private boolean admitRemote(
-            @Nullable Transaction tx, RemoteSends others, SendTarget.Key destination, Message message)
+            @Nullable Transaction tx, RemoteSends others, SendTarget.Key destination, Message message, boolean isHalf)
             throws Exception {
         var address = destination.address();
         var isInTransaction = tx != null && !session.commitsEachSend();
-        var isHalf = destination.routing() != RoutingType.MULTICAST
-                && JmsHalfMessageHandler.hasStep(message)
-                && others.takesHalfMessages(destination);
+        if (isHalf && (destination.routing() == RoutingType.MULTICAST || !others.takesHalfMessages(destination))) {
+            throw JmsHalfMessageHandler.notTakenBy(address);
+        }
         if (!isHalf || JmsHalfMessageHandler.isPreparation(message)) {
             applyPolicies(tx, address, message, !session.skipsPermissions());
         }
@@ -209,14 +218,14 @@ record SessionSendRules(
         return failTransaction(tx, reason);
     }
 
-    private void checkDestination(SimpleString address, Message message)
+    private void checkDestination(SimpleString address, boolean isHalf)
             throws ActiveMQException, ReflectiveOperationException {
 
         if (!names.isVisible(address)) {
             throw names.notFoundError(address);
         }
         if (shardRules.isRemote(address)
-                && JmsHalfMessageHandler.hasStep(message)
+                && isHalf
                 && session.remote()
                         .filter(others -> others.sends().supportsHalfMessages())
                         .isEmpty()) {

@@ -62,7 +62,10 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
     /** Works like {@link #configured}, but creates a missing queue, for a message that cannot stay where it is. */
     public Optional<Target> configuredOrCreated(Queue queue, Message message) throws Exception {
         var address = settingsOf(queue.getAddress()).getDeadLetterAddress();
-        if (address != null && !address.isEmpty() && !isOwnAddress(queue, address) && configured(queue).isEmpty()) {
+        if (address != null
+                && !address.isEmpty()
+                && !isOwnAddress(queue, address)
+                && configured(queue).isEmpty()) {
             lastResort(address, message);
         }
         return configured(queue);

@@ -239,6 +239,14 @@ public final class DeadLetters {
         return !(route(letter, null, null, tx) instanceof NotStored);
     }
 
+    /** Works like {@link #storeUndeliverable} with copies of the message. */
+    public boolean storeUndeliverableCopy(Message message, Undeliverable why, @Nullable Transaction tx)
+            throws Exception {
+        Callable<Message> copies = () ->
+                MessageCopier.copyForMove(message, server.getStorageManager().generateID());
+        return storeUndeliverable(copies, why, tx);
+    }
+
     /** Stores an undeliverable dead letter on this shard. One that names its queue bypasses the diverts of the address. */
     public boolean storeAt(SimpleString address, Callable<Message> letters, @Nullable Transaction tx) throws Exception {
         var letter = LargeServerMessageImpl.checkLargeMessage(letters.call(), server.getStorageManager());

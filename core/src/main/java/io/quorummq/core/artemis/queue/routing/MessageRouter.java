@@ -326,7 +326,8 @@ public final class MessageRouter implements SendStep {
             return;
         }
         var queues = queuesOf(context);
-        if (queues.stream().anyMatch(queue -> QueueAddress.collectedAddress(queue).isPresent())) {
+        if (queues.stream()
+                .anyMatch(queue -> QueueAddress.collectedAddress(queue).isPresent())) {
             context.clear().setReusable(false);
             queues.stream()
                     .filter(queue -> !QueueAddress.isPlain(queue))

@@ -3,6 +3,7 @@
 # properties.txt, and the results in session.txt. The requests in session.txt, keys.txt and command-lines.txt are written by hand.
 # From 0.4.0 on, it also records libraries.txt, node-commands.txt, and two sites with a log archive. The samples in
 # command-responses.txt are written first too, and the release encodes them again.
+# From 0.5.0 on, it also records backups, a definitions export, and a node without security settings.
 # Usage: make.sh VERSION INSTALLATION
 set -eu
 
@@ -21,8 +22,10 @@ case $1 in
     0.2.0) level=3 offset=3910 raft_port=16421 push_port=16430 ;;
     0.3.0) level=4 offset=3890 raft_port=16441 push_port=16450 ;;
     0.4.0) level=5 offset=3880 raft_port=16464 push_port=16470 ;;
+    0.5.0) level=6 offset=3870 raft_port=16491 push_port=16500 ;;
     *) echo "make.sh: add the feature level and the ports of version $1 to this script" >&2 && exit 2 ;;
 esac
+unchecked_sends='<property key="check-remote-sends" value="false"/></broker-plugin>'
 mqtt_client=$HOME/.m2/repository/org/eclipse/paho/org.eclipse.paho.client.mqttv3/1.2.5/org.eclipse.paho.client.mqttv3-1.2.5.jar
 
 # Files are small, an address has pages of its own, and what one gets another one gets, too.
@@ -53,6 +56,13 @@ configure() {
         <permission type="send" roles="writer"/>\
       </security-setting>\
     </security-settings>' "$1/etc/broker.xml"
+}
+
+# FillLevel4.java fills an outbox, which takes sends that are not checked. pack removes the key again.
+configure_level_6() {
+    cat "$here/users-of-level-6.txt" >>"$1/etc/credential"
+    sed -i -e 's|QueuePlugin"/>|QueuePlugin">'"$unchecked_sends"'|' -e '/<addresses>/a\
+      <address name="shop"><anycast><queue name="pack"/><queue name="ship"/></anycast></address>' "$1/etc/broker.xml"
 }
 
 deploy_plugin() {
@@ -137,6 +147,10 @@ fill_level_5() {
     java -cp "$installation/lib/*" "$here/FillLevel5.java" "$offset" $# "$directory/facts.properties"
 }
 
+fill_level_6() {
+    java "-Dpush.port=$push_port" -cp "classes:$installation/lib/*" "$here/FillLevel6.java" "$offset" $# "$directory/facts.properties"
+}
+
 # Copies what a rolling upgrade needs. The third-party libraries are only listed, and the build provides them.
 copy_installation() {
     mkdir -p "$release/installation/lib"
@@ -154,6 +168,7 @@ store() {
     for home in "$@"; do
         configure "$home"
         [ "$level" -lt 5 ] || deploy_plugin "$home"
+        [ "$level" -lt 6 ] || configure_level_6 "$home"
     done
     start "$@"
     "$1/bin/quorummq" credential add AKIDadded --secret-key=keyOfTheAdded
@@ -163,8 +178,34 @@ store() {
     [ "$level" = 1 ] || fill_level_3 "$@"
     [ "$level" -lt 4 ] || fill_level_4 "$@"
     [ "$level" -lt 5 ] || fill_level_5 "$@"
+    [ "$level" -lt 6 ] || fill_level_6 "$@"
+    [ "$level" -lt 6 ] || [ $# -gt 1 ] || store_copies "$1"
     stop
     pack "$@"
+}
+
+store_copies() {
+    "$1/bin/quorummq" definitions export "$scratch/definitions.json" --all-tenants --secrets
+    cat definitions.json >"$release/definitions.json"
+    "$1/bin/quorummq" backup "$scratch/backup"
+    tar --sort=name --owner=0 --group=0 -czf "$release/backup.tar.gz" backup
+}
+
+# Without security settings, custom roles mean full access. Only this node has a user with a password hash of Artemis,
+# because such a user keeps acceptors from offering SCRAM.
+store_without_settings() {
+    directory=no-settings
+    "$installation/bin/quorummq" create $directory/n1 --port-offset "$offset" --raft-port "$raft_port"
+    configure $directory/n1
+    configure_level_6 $directory/n1
+    sed -i '/<security-settings>/,/<\/security-settings>/d' $directory/n1/etc/broker.xml
+    # The password is passwordOfTheImported.
+    echo 'imported ENC(1024:000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f:dc822153af91422356ddec23315c6bc76bb3de67a0c36cbab872af7279bac2f539a7c4c07d7828b1eaa3e814a482ae500741738c55517e8085fe926961b28439) roles=writer' >>$directory/n1/etc/credential
+    start $directory/n1
+    : >$directory/facts.properties
+    fill_level_6 $directory/n1
+    stop
+    pack $directory/n1
 }
 
 has_backup() {
@@ -179,6 +220,7 @@ store_sites() {
     "$installation/bin/quorummq" create $directory/primary --port-offset "$offset" --raft-port "$raft_port" --shards 2
     configure $directory/primary
     deploy_plugin $directory/primary
+    [ "$level" -lt 6 ] || configure_level_6 $directory/primary
     mkdir $directory/backups
     export QUORUMMQ_BACKUP_DIRECTORY="$scratch/$directory/backups" QUORUMMQ_BACKUP_ARCHIVE_SECONDS=86400
     start $directory/primary
@@ -195,12 +237,15 @@ store_sites() {
     await $primary standby status
     : >$directory/facts.properties
     fill_level_5 $directory/primary
+    [ "$level" -lt 6 ] || fill_level_6 $directory/primary
     $primary queue create timeline msgRetentionSeconds=none
     $primary send timeline before
     sleep 3
     echo "between-sends=$(date -u +%Y-%m-%dT%H:%M:%SZ)" >>$directory/facts.properties
     sleep 3
     $primary send timeline after
+    # Unlike the one in backup.tar.gz, this backup has no applied configuration, and therefore no security settings.
+    [ "$level" -lt 6 ] || $primary backup "$scratch/$directory/manual-backup"
     # The archive and the standby are normally less than a second behind.
     sleep 5
     $primary standby status
@@ -209,7 +254,10 @@ store_sites() {
 }
 
 pack() {
-    for home in "$@"; do sed -i "s|^installed=.*|installed='/opt/quorummq'|" "$home/bin/quorummq"; done
+    for home in "$@"; do
+        sed -i "s|^installed=.*|installed='/opt/quorummq'|" "$home/bin/quorummq"
+        sed -i "s|>$unchecked_sends|/>|" "$home/etc/broker.xml"
+    done
     tar -C "$directory" --sort=name --owner=0 --group=0 --exclude=log --exclude=reserve --exclude=said \
         --exclude=in_use.lock -czf "$release/$(basename "$directory").tar.gz" .
 }
@@ -219,6 +267,7 @@ cd "$scratch"
 programs=$here/../../java/io/quorummq/upgrade
 javac -d classes -cp "$installation/lib/*" "$programs/PublicInterface.java" "$programs/Session.java"
 [ "$level" = 1 ] || javac -d classes -cp "$installation/lib/*" "$programs/Mqtt5Connection.java"
+[ "$level" -lt 6 ] || store_without_settings
 if [ "$level" -ge 5 ]; then
     javac --release 17 -d plugin -cp "$installation"/lib/quorummq-plugin-api-*.jar "$here/RecordedPlugin.java"
     jar --create --no-manifest --file recorded-plugin.jar -C plugin .

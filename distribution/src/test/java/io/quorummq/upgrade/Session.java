@@ -67,7 +67,9 @@ final class Session {
             "message",
             "config",
             "plugins",
-            "standby");
+            "standby",
+            "status",
+            "quarantine");
 
     private final String home;
     private final int cmqPort;

@@ -358,7 +358,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The rest of this release's libraries.txt comes from the current distribution. Add a library here when you upgrade or remove it. -->
+            <!-- Also for 0.5.0. The rest of libraries.txt comes from the current distribution. Add a library here when you upgrade or remove it. -->
             <id>released-libraries-0.4.0</id>
             <goals>
               <goal>copy</goal>

@@ -49,7 +49,11 @@ final class ReleasedCommandsTest {
 
     @ParameterizedTest
     @CsvFileSource(
-            resources = {"/old-release-files/0.3.0/node-commands.txt", "/old-release-files/0.4.0/node-commands.txt"},
+            resources = {
+                "/old-release-files/0.3.0/node-commands.txt",
+                "/old-release-files/0.4.0/node-commands.txt",
+                "/old-release-files/0.5.0/node-commands.txt"
+            },
             delimiter = '|')
     void commandIsReadAndWrittenAsReleased(String name, Target target, String required, String optional) {
         var type = node.assembly().services().handlerOf(name).orElseThrow().type();
@@ -62,7 +66,13 @@ final class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/old-release-files/0.4.0/command-responses.txt", delimiter = '|', quoteCharacter = '`')
+    @CsvFileSource(
+            resources = {
+                "/old-release-files/0.4.0/command-responses.txt",
+                "/old-release-files/0.5.0/command-responses.txt"
+            },
+            delimiter = '|',
+            quoteCharacter = '`')
     void responseIsReadAndWrittenAsReleased(String name, String released) {
         var type = node.assembly().services().handlerOf(name).orElseThrow().type();
 

@@ -68,7 +68,8 @@ public final class OldRelease {
 
     private static Path shippedLibrary(ReleaseFixtures release, String name) {
         var current = currentInstallation().directory();
-        var pinned = "released-libraries-" + release;
+        // Releases 0.4.0 and 0.5.0 shipped the same libraries.
+        var pinned = "released-libraries-" + (release == ReleaseFixtures.V0_5_0 ? ReleaseFixtures.V0_4_0 : release);
         return Stream.of(current.resolveSibling(pinned), current.resolve("lib"))
                 .map(directory -> directory.resolve(name))
                 .filter(Files::exists)

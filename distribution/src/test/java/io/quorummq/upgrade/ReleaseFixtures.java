@@ -1,28 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import io.quorummq.config.Port;
+import io.quorummq.config.PortSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 
 /**
  * The fixtures that make.sh recorded for each earlier release: its own jars, the instance directories that it wrote, and
  * its commands, actions and configuration keys.
  */
 public enum ReleaseFixtures {
-    V0_1_0("0.1.0", 1, 0),
-    V0_2_0("0.2.0", 3, 16_430),
-    V0_3_0("0.3.0", 4, 16_450),
-    V0_4_0("0.4.0", 5, 16_470);
+    V0_1_0("0.1.0", 1, 3900, 16_411, 0),
+    V0_2_0("0.2.0", 3, 3910, 16_421, 16_430),
+    V0_3_0("0.3.0", 4, 3890, 16_441, 16_450),
+    V0_4_0("0.4.0", 5, 3880, 16_464, 16_470),
+    V0_5_0("0.5.0", 6, 3870, 16_491, 16_500);
 
-    private static final Path DIRECTORY = Path.of("src/test/resources/old-release-files");
+    static final Path DIRECTORY = Path.of("src/test/resources/old-release-files");
 
     private final String version;
     private final int level;
+    private final PortSettings ports;
     private final int pushPort;
 
-    ReleaseFixtures(String version, int level, int pushPort) {
+    ReleaseFixtures(String version, int level, int portOffset, int raftPort, int pushPort) {
         this.version = version;
         this.level = level;
+        this.ports = new PortSettings(portOffset, Map.of(Port.RAFT, raftPort));
         this.pushPort = pushPort;
     }
 
@@ -33,6 +39,11 @@ public enum ReleaseFixtures {
     /** Returns the highest feature level that the release supports. */
     int level() {
         return level;
+    }
+
+    /** Returns the ports of the first recorded node, which a test may use while it holds the {@link ReleasePorts}. */
+    PortSettings ports() {
+        return ports;
     }
 
     /** Returns the loopback port that the stored push subscription calls, or 0 if there is none. */

@@ -1,12 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.InProcessCommand;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
+import io.quorummq.config.ClusterInitializer;
+import io.quorummq.config.ClusterPlan;
+import io.quorummq.config.InitialCredentialProvider;
+import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.credential.Credential;
@@ -20,11 +26,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +47,12 @@ import org.apache.qpid.jms.JmsConnectionFactory;
  */
 final class StoredCluster implements AutoCloseable, InstantSource {
     static final Credential LOGIN = new Credential("AKIDstored", "secretKeyOfTheStored");
+    /** The files of a recorded node that no backup contains. */
+    static final String[] CONFIGURATION = {"n1/etc/broker.xml", "n1/lib/recorded/recorded-plugin.jar"};
+
     private static final Duration START_MAX = Duration.ofMinutes(2);
+    private static final String FACTS = "facts.properties";
+    private static final String RESTORED = "restored";
 
     private final String archive;
     private final ReleasePorts ports;
@@ -55,6 +68,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
      * was written.
      */
     static StoredCluster withStoredClock(ReleaseFixtures release, String archive, Path directory) throws Exception {
+        release.unpack(archive, directory);
         return open(release, archive, directory, true);
     }
 
@@ -63,7 +77,52 @@ final class StoredCluster implements AutoCloseable, InstantSource {
      * signed requests.
      */
     static StoredCluster withSystemClock(ReleaseFixtures release, String archive, Path directory) throws Exception {
+        release.unpack(archive, directory);
         return open(release, archive, directory, false);
+    }
+
+    /**
+     * Restores a backup into a new instance with the default configuration, and starts and resumes it with the stored
+     * clock.
+     *
+     * @param recording the unpacked archive whose facts describe the backup
+     * @param savedFiles the files to copy from it, as an operator would from a separate copy
+     */
+    static StoredCluster restored(
+            ReleaseFixtures release, Path backup, Path recording, Path directory, String... savedFiles)
+            throws Exception {
+        var home = create(release, directory);
+        new BrokerXmlEditor(home.directory()).replace("<journal-file-size>10M<", "<journal-file-size>1M<");
+        var restore = InProcessCommand.run(home, "restore", backup.toString());
+        assertThat(restore.exitCode()).as(restore.output()).isZero();
+        copy(recording, directory, FACTS);
+        copy(recording, directory, savedFiles);
+        return open(release, RESTORED, directory, true);
+    }
+
+    /** Starts a new cluster with the configuration of an unpacked recording, none of its data, and the system clock. */
+    static StoredCluster empty(ReleaseFixtures release, Path recording, Path directory) throws Exception {
+        create(release, directory);
+        copy(recording, directory, FACTS);
+        copy(recording, directory, CONFIGURATION);
+        return open(release, "empty", directory, false);
+    }
+
+    private static void copy(Path recording, Path directory, String... names) throws IOException {
+        for (var name : names) {
+            Files.createDirectories(directory.resolve(name).getParent());
+            Files.copy(recording.resolve(name), directory.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** Creates the instance n1 of the current version, with the ports and the first credential of a recording. */
+    static InstanceDirectory create(ReleaseFixtures release, Path directory) {
+        var login = Map.of("QUORUMMQ_SECRET_ID", LOGIN.secretId(), "QUORUMMQ_SECRET_KEY", LOGIN.secretKey());
+        return new ClusterInitializer(
+                        new InstallationDirectory(Path.of("..").toAbsolutePath().normalize()),
+                        new InitialCredentialProvider(login, new SecureRandom()),
+                        InstantSource.system())
+                .createSingleNode(directory.resolve("n1"), ClusterPlan.singleNode(release.ports(), false));
     }
 
     private static StoredCluster open(ReleaseFixtures release, String archive, Path directory, boolean goesOn)
@@ -82,8 +141,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
         this.archive = archive;
         this.ports = ports;
         endpoint = new StoredPushEndpoint(release.pushPort());
-        release.unpack(archive, directory);
-        try (var in = Files.newBufferedReader(directory.resolve("facts.properties"));
+        try (var in = Files.newBufferedReader(directory.resolve(FACTS));
                 var files = Files.list(directory)) {
             facts.load(in);
             homes = files.filter(Files::isDirectory)
@@ -99,11 +157,11 @@ final class StoredCluster implements AutoCloseable, InstantSource {
             }
         }
         behind = goesOn ? Duration.between(Instant.ofEpochMilli(number("filled-at")), Instant.now()) : Duration.ZERO;
-        running = start();
+        running = start(archive.equals(RESTORED));
     }
 
     /** Starts the nodes concurrently, because each waits for another in order to elect a leader. */
-    private RunningCluster start() throws JMSException {
+    private RunningCluster start(boolean isPaused) throws JMSException {
         var starting = homes.stream()
                 .map(home -> CompletableFuture.supplyAsync(() -> {
                     var node = new Node(home, this, random);
@@ -112,7 +170,14 @@ final class StoredCluster implements AutoCloseable, InstantSource {
                 }))
                 .toList();
         try {
-            return connectTo(starting.stream().map(CompletableFuture::join).toList());
+            var nodes = starting.stream().map(CompletableFuture::join).toList();
+            if (isPaused) {
+                await().atMost(START_MAX)
+                        .until(() -> InProcessCommand.run(homes.get(0), "cluster", "resume")
+                                        .exitCode()
+                                == 0);
+            }
+            return connectTo(nodes);
         } catch (JMSException | RuntimeException e) {
             // A node would end the process, and hide this failure, when JUnit deletes its directory.
             starting.forEach(node -> node.thenAccept(Node::close)
@@ -169,7 +234,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     void restartAfter(Duration time) throws JMSException {
         running.close();
         behind = behind.minus(time);
-        running = start();
+        running = start(false);
     }
 
     CmqClient cmq() {
@@ -197,6 +262,26 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     /** Returns the requests that push subscriptions have sent since the instances were unpacked. */
     List<StoredPushEndpoint.Post> posts() {
         return endpoint.posts();
+    }
+
+    /** Returns the requests to the webhooks of {@code FillLevel6.java}, each as its URI and its body. */
+    List<String> alerts() {
+        return endpoint.alerts();
+    }
+
+    /** Returns the ports of a node that may have to forward requests to the leader. */
+    NodeEndpoints endpoints() {
+        var node = running.nodes.get(running.nodes.size() - 1);
+        return new NodeEndpoints(
+                node.cmqEndpoints().get(0).getPort(),
+                node.adminEndpoint().getPort(),
+                URI.create(urls(List.of(node), "core", "tcp").get(0)).getPort(),
+                this);
+    }
+
+    /** Waits until the cluster has reached the current feature level, which starts the migrations of stored data. */
+    void awaitCurrentLevel() {
+        await().atMost(START_MAX).ignoreExceptions().until(() -> status().level() == ReplicatedFeatureLevel.OWN);
     }
 
     /** Returns the URLs of all nodes' main acceptors. */

@@ -7,13 +7,19 @@ import static org.awaitility.Awaitility.await;
 import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 
 /** The compatibility tests for the data that {@code FillLevel4.java} stored, with each release from feature level 4. */
 abstract class StoredLevel4DataContract extends StoredLevel3DataContract {
-    StoredLevel4DataContract(ReleaseFixtures release, StoredCluster cluster) {
-        super(release, cluster, List.of("applied", "fields", "grouped", "paused"));
+    private static final List<String> QUEUES = List.of("applied", "fields", "grouped", "paused");
+
+    StoredLevel4DataContract(ReleaseFixtures release, StoredCluster cluster, List<String> furtherQueues) {
+        super(
+                release,
+                cluster,
+                Stream.concat(QUEUES.stream(), furtherQueues.stream()).toList());
     }
 
     @Test

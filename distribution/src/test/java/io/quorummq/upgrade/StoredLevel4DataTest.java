@@ -2,6 +2,7 @@
 package io.quorummq.upgrade;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -18,7 +19,7 @@ final class StoredLevel4DataTest extends StoredLevel4DataContract {
     private static Path directory = Path.of("");
 
     StoredLevel4DataTest(StoredCluster cluster) {
-        super(ReleaseFixtures.V0_3_0, cluster);
+        super(ReleaseFixtures.V0_3_0, cluster, List.of());
     }
 
     static Stream<StoredCluster> clusters() {

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The endpoint of the push subscription in the stored data. It accepts and records every request. */
+/** The endpoint of the push subscriptions in the stored data. It accepts and records every request. */
 final class StoredPushEndpoint implements AutoCloseable {
     private final List<Post> posts = new CopyOnWriteArrayList<>();
+    private final List<String> alerts = new CopyOnWriteArrayList<>();
     private final HttpServer server;
 
     StoredPushEndpoint(int port) {
@@ -32,7 +33,23 @@ final class StoredPushEndpoint implements AutoCloseable {
                 exchange.sendResponseHeaders(204, -1);
             }
         });
+        server.createContext("/alerts", exchange -> {
+            try (exchange) {
+                alerts.add(exchange.getRequestURI() + " "
+                        + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                exchange.sendResponseHeaders(204, -1);
+            }
+        });
         server.start();
+    }
+
+    int port() {
+        return server.getAddress().getPort();
+    }
+
+    /** Returns the requests for paths below /alerts, each as its URI and its body. */
+    List<String> alerts() {
+        return List.copyOf(alerts);
     }
 
     List<Post> posts() {

@@ -73,6 +73,7 @@ abstract class RollingUpgradeContract {
     private Path directory;
 
     private final ReleaseFixtures release;
+    private final UpgradeWitness witness;
     private final Set<String> upgraded = new HashSet<>();
     private InstallationDirectory old;
     private InstallationDirectory today;
@@ -84,7 +85,12 @@ abstract class RollingUpgradeContract {
     private LocalNode n3;
 
     RollingUpgradeContract(ReleaseFixtures release) {
+        this(release, UpgradeWitness.NONE);
+    }
+
+    RollingUpgradeContract(ReleaseFixtures release, UpgradeWitness witness) {
         this.release = release;
+        this.witness = witness;
     }
 
     @BeforeEach
@@ -93,6 +99,7 @@ abstract class RollingUpgradeContract {
         old = OldRelease.assemble(release, directory.resolve("old"));
         today = OldRelease.currentInstallation();
         var settings = ClusterSettings.plain(old, directory.resolve("nodes"))
+                .withShards(witness.shards())
                 // Leave the archive path empty, because each old node would otherwise write a class archive when it
                 // exits.
                 .withJavaOptions(
@@ -107,6 +114,7 @@ abstract class RollingUpgradeContract {
         for (var node : cluster.nodes()) {
             skipWarmUp(node, old);
         }
+        witness.configure(cluster);
         cluster.startAll();
         cluster.awaitStarted(PATIENCE);
         history = new ClientHistory(System::nanoTime);
@@ -118,10 +126,12 @@ abstract class RollingUpgradeContract {
                 InstantSource.system(),
                 new SplittableRandom(TestSeed.get()));
         load.start();
+        witness.start(cluster);
     }
 
     @AfterEach
     void end() throws Exception {
+        witness.close();
         load.close();
         cluster.close();
     }
@@ -135,6 +145,8 @@ abstract class RollingUpgradeContract {
         assertThat(levels())
                 .isEqualTo(new ClusterFeatureLevels(former, Map.of("n1", able, "n2", former, "n3", former)));
         transferLeadershipTo(n1);
+        witness.check("a new leader", n1);
+        witness.check("an old follower of a new leader", n2);
         if (former < FeatureLevel.ADDRESS_ROLES) {
             assertThat(cluster.command(n1, "credential", "add", "restricted", "--send=orders")
                             .err())
@@ -157,6 +169,7 @@ abstract class RollingUpgradeContract {
         install(n2, today);
         transferLeadershipTo(n3);
         assertThat(levels().inForce()).isEqualTo(former);
+        witness.check("a new follower of an old leader, after a rollback", n1);
         if (release == ReleaseFixtures.V0_1_0) {
             assertRejectsRequestsUnsupportedByOldLeader();
         }
@@ -172,6 +185,7 @@ abstract class RollingUpgradeContract {
                         levels().equals(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", able))));
         assertThat(status()).contains("going back: not possible to a version below level " + able);
         cluster.nodes().forEach(this::awaitAcceptsClients);
+        witness.check("an upgraded cluster", n2);
 
         if (former < able) {
             install(n3, old);
@@ -184,6 +198,8 @@ abstract class RollingUpgradeContract {
             assertThat(cluster.awaitLeader(PATIENCE)).isNotEqualTo(n3);
         }
 
+        witness.check("an upgraded cluster, after a failover", n1);
+        witness.finish();
         load.stopSending();
         load.drain(PATIENCE);
         history.check().requireValid();
@@ -287,6 +303,9 @@ abstract class RollingUpgradeContract {
                 assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
             });
             await().atMost(PATIENCE).until(node::isLeader);
+            for (var shard = 1; shard < cluster.shardCount(); shard++) {
+                cluster.shards().transfer(shard, node);
+            }
         });
     }
 

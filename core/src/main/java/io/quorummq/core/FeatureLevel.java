@@ -89,9 +89,6 @@ public interface FeatureLevel {
     /** The level at which shards ask each other about send rules, client IDs, check-backs and heuristic outcomes. */
     int SHARD_QUERIES = 6;
 
-    /** The level at which an automatic split may spread a tenant, and shards store what speaks against that. */
-    int AUTOMATIC_SPREAD = 6;
-
     /** The level at which nodes send the kind of an error beside its text. */
     int ERROR_KINDS = 6;
 

@@ -16,6 +16,7 @@ public final class PluginProperties {
     private final String plugin;
     private final Map<String, String> values;
     private final TreeSet<String> known = new TreeSet<>();
+    private final TreeSet<String> removed = new TreeSet<>();
 
     public PluginProperties(Class<?> plugin, Map<String, String> values) {
         this.plugin = plugin.getName();
@@ -89,6 +90,20 @@ public final class PluginProperties {
         return text(key).map(value -> isTrue(key, false));
     }
 
+    /**
+     * Accounts for a property that no longer exists. It is ignored if it has the value that now always applies.
+     *
+     * @param advice says what applies instead of the other value
+     */
+    public void removed(String key, String permanentValue, String advice) {
+        var value = values.getOrDefault(key, "").strip();
+        if (!value.isEmpty() && !value.equals(permanentValue)) {
+            throw new ConfigurationException("property '" + key + "' of " + plugin + " is '" + value
+                    + "', which is no longer supported: delete it. " + advice);
+        }
+        removed.add(key);
+    }
+
     /** Returns a one-line error message that names the property, its invalid value and the allowed values. */
     public String invalidValueMessage(String key, String value, String allowed) {
         return "property '" + key + "' of " + plugin + " is '" + value + "'; allowed: " + allowed;
@@ -99,7 +114,7 @@ public final class PluginProperties {
      */
     public void rejectUnknownKeys() {
         for (var key : values.keySet()) {
-            if (!known.contains(key)) {
+            if (!known.contains(key) && !removed.contains(key)) {
                 throw new ConfigurationException("unknown property '" + key + "' of " + plugin + "; allowed: " + known);
             }
         }

@@ -51,7 +51,9 @@ public final class DefinitionsExporter {
 
     /** Returns the tenants with all of their limits, including those that are not set. */
     static List<Definition> tenants(CmqClient client) {
-        if (!describeTenants(client).is("allTenants")) {
+        if (!client.actingFor(null)
+                .callAndWait("DescribeTenants", Map.of("limit", "1"))
+                .is("allTenants")) {
             throw new IllegalStateException(
                     "the definitions of all tenants require an operator's credential, and a leader of this version");
         }
@@ -59,15 +61,6 @@ public final class DefinitionsExporter {
                 .map(row -> Definition.of(DefinitionSection.TENANTS, row.members())
                         .withDefaults(TenantImportPlanner.NO_LIMITS))
                 .toList();
-    }
-
-    /** Returns whether the cluster may spread a tenant that has no {@code spread} setting. */
-    static boolean spreadsAutomatically(CmqClient client) {
-        return describeTenants(client).is("automaticSpread");
-    }
-
-    private static ResponseRow describeTenants(CmqClient client) {
-        return client.actingFor(null).callAndWait("DescribeTenants", Map.of("limit", "1"));
     }
 
     /**

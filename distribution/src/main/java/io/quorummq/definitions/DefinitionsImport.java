@@ -79,7 +79,7 @@ public final class DefinitionsImport {
     private void planTenants(Definitions wanted) {
         var existing = new LinkedHashMap<String, Definition>();
         DefinitionsExporter.tenants(client).forEach(tenant -> existing.put(tenant.name(), tenant));
-        var planner = new TenantImportPlanner(this, DefinitionsExporter.spreadsAutomatically(client));
+        var planner = new TenantImportPlanner(this);
         for (var tenant : wanted.all(DefinitionSection.TENANTS)) {
             var present = existing.remove(tenant.name());
             check(tenant, () -> {

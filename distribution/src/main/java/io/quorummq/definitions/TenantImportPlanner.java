@@ -11,12 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates a tenant in a definitions file and plans the changes that create it or set its limits.
- *
- * @param spreadsAutomatically whether the cluster may spread a tenant without a setting, which then differs from one that forbids it
- */
-record TenantImportPlanner(DefinitionsImport plan, boolean spreadsAutomatically) {
+/** Validates a tenant in a definitions file and plans the changes that create it or set its limits. */
+record TenantImportPlanner(DefinitionsImport plan) {
 
     /** The limits of a new tenant. */
     static final Map<String, Object> NO_LIMITS =
@@ -38,7 +34,7 @@ record TenantImportPlanner(DefinitionsImport plan, boolean spreadsAutomatically)
         var before = present == null
                 ? Definition.of(DefinitionSection.TENANTS, named).withDefaults(NO_LIMITS)
                 : present;
-        var changed = tenant.differences(spreadsAutomatically ? before : before.withDefaults(Map.of("spread", false)));
+        var changed = tenant.differences(before.withDefaults(Map.of("spread", false)));
         if (!changed.isEmpty()) {
             plan.call(
                     ImportPhase.TENANTS,

@@ -8,38 +8,48 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.localcluster.BrokerXmlEditor;
-import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 final class AutoSplitTest {
+    private static final String[] NODES = {"n1", "n2", "n3"};
+
     /** The split moves the second half of the names, although one login consumes queues of both halves. */
     private static final List<String> CONSUMED = List.of("q10", "q49");
 
     @Test
-    void aShardWithTooManyQueuesIsSplitAndAConsumerKeepsItsQueues(@TempDir Path directory) throws Exception {
-        try (var cluster = new ShardedCluster(directory, 1, 1)) {
-            new BrokerXmlEditor(cluster.home("n1").directory())
-                    .replace(
-                            "ReplicationPlugin\">",
-                            "$0<property key='split-queues' value='40'/><property key='split-check-seconds' value='1'/>");
-            cluster.start("n1");
+    void aTenantWithTooManyQueuesIsDividedOnceItIsSpreadAndAConsumerKeepsItsQueues(@TempDir Path directory)
+            throws Exception {
+        try (var cluster = new ShardedCluster(directory, NODES.length, 1)) {
+            for (var node : NODES) {
+                new BrokerXmlEditor(cluster.home(node).directory())
+                        .replace(
+                                "ReplicationPlugin\">",
+                                "$0<property key='split-queues' value='40'/><property key='split-check-seconds' value='1'/>");
+            }
+            cluster.start(NODES);
             assertThat(cluster.command("cluster", "plan")).contains("automatic splits: on");
             cluster.command("cluster", "maintenance", "1h");
             send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
             receive(cluster, CONSUMED);
             send(cluster, CONSUMED);
             awaitPlan(cluster, "nothing is split while the cluster is in maintenance");
-            assertThat(cluster.metrics("n1")).contains("quorummq_auto_split_obstacles 1.0");
+            assertThat(cluster.metrics(cluster.leaderOf(0))).contains("quorummq_auto_split_obstacles 1.0");
             cluster.command("cluster", "maintenance", "off");
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.command("cluster", "status"))
+                            .contains("quorummq tenant set default spread=1"));
+            assertThat(cluster.status().shards()).hasSize(1);
+            var coordinator = cluster.leaderOf(0);
+            cluster.command("tenant", "set", "default", "spread=1");
             await().atMost(PATIENCE)
                     .until(() -> cluster.commandOn("n1", "shard", "list", "--json")
                             .output()
@@ -48,50 +58,18 @@ final class AutoSplitTest {
             receive(cluster, CONSUMED);
             assertThat(cluster.command("queue", "show", "q10")).containsPattern("(?m)^shard +0$");
             assertThat(cluster.command("queue", "show", "q49")).containsPattern("(?m)^shard +1$");
-            assertThat(cluster.metrics("n1")).contains("quorummq_auto_splits_total{cause=\"queue_count\"} 1.0");
+            assertThat(cluster.metrics(coordinator)).contains("quorummq_auto_splits_total{cause=\"queue_count\"} 1.0");
 
             send(cluster, IntStream.range(10, 50).mapToObj(n -> "r" + n).toList());
             awaitPlan(cluster, "Automatic splits pause for another");
-            cluster.stop("n1");
-            cluster.start("n1");
+            cluster.stop(NODES);
+            cluster.start(NODES);
             assertThat(awaitPlan(cluster, "Automatic splits pause for another"))
                     .contains("planned: split tenant default (names from r");
 
             cluster.command("cluster", "auto-split", "off");
             assertThat(cluster.command("cluster", "plan")).endsWith("automatic splits: off\n");
             assertThat(cluster.status().shards()).hasSize(2);
-        }
-    }
-
-    @LongGroup.Shards
-    @ParameterizedTest
-    @CsvSource({"true, spread=0 was set", "false, allow splits inside it"})
-    void tenantIsNotSpreadAgainstTheOperatorsChoice(boolean spreads, String reason, @TempDir Path directory)
-            throws Exception {
-        try (var cluster = new ShardedCluster(directory, 1, 1)) {
-            new BrokerXmlEditor(cluster.home("n1").directory())
-                    .replace(
-                            "ReplicationPlugin\">",
-                            "$0<property key='split-queues' value='40'/><property key='split-check-seconds' value='1'/>"
-                                    + "<property key='split-spreads-tenants' value='" + spreads + "'/>");
-            cluster.start("n1");
-            assertThat(cluster.command("definitions", "export")).doesNotContain("spread");
-            var file = Files.writeString(
-                    directory.resolve("whole.json"),
-                    "{\"format\": 1, \"tenants\": [{\"tenantName\": \"default\", \"spread\": false}]}");
-            assertThat(cluster.command("definitions", "import", file.toString()).contains("spread="))
-                    .as("the import changes the tenant")
-                    .isEqualTo(spreads);
-            assertThat(cluster.command("definitions", "import", file.toString()))
-                    .doesNotContain("spread=");
-            assertThat(cluster.command("definitions", "export", "--all-tenants").contains("\"spread\""))
-                    .as("the export has the setting")
-                    .isEqualTo(spreads);
-            send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
-
-            assertThat(awaitPlan(cluster, reason)).contains("quorummq tenant set default spread=1");
-            cluster.command("tenant", "set", "default", "spread=1");
-            await().atMost(PATIENCE).until(() -> cluster.status().shards().size() == 2);
         }
     }
 

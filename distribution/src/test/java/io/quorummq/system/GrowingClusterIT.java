@@ -54,6 +54,7 @@ final class GrowingClusterIT {
             var spring = ExternalClientProgram.springBoot(directory);
             var sdk = ExternalClientProgram.compiled("cmq-sdk", directory);
             cluster.awaitHealthy(PATIENCE);
+            cluster.shards().allowSpread("default");
             create(CMQ_QUEUES.stream());
             var stream = start(sdk);
             try (var local = new SpringRingProcess("local", spring, cluster, directory, SLOW);

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.PluginProperties;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * The thresholds of automatic shard splits.
@@ -14,7 +12,6 @@ import java.util.Optional;
  * @param busyPercent the processor usage from which a node is busy
  * @param idlePercent the processor usage up to which a node is idle
  * @param pause the time between the end of a split and the next automatic one
- * @param spreads whether a split may spread a tenant, or empty for the cluster's default
  * @param bytes the size of the stored messages at which a shard is split; zero turns splits by size off
  */
 public record AutoSplitSettings(
@@ -24,9 +21,12 @@ public record AutoSplitSettings(
         int idlePercent,
         Duration pause,
         Duration checkPeriod,
-        Optional<Boolean> spreads,
         long bytes) {
     static AutoSplitSettings of(PluginProperties read) {
+        read.removed(
+                "split-spreads-tenants",
+                "false",
+                "An automatic split divides a tenant only after 'quorummq tenant set NAME spread=1'");
         return new AutoSplitSettings(
                 read.integer("split-queues", 10_000, 0, 1_000_000),
                 read.seconds("split-busy-seconds", Duration.ofMinutes(10), 0, 604_800),
@@ -34,13 +34,6 @@ public record AutoSplitSettings(
                 read.integer("split-idle-percent", 50, 1, 100),
                 read.seconds("split-pause-seconds", Duration.ofMinutes(5), 1, 86_400),
                 read.seconds("split-check-seconds", Duration.ofSeconds(30), 1, 3600),
-                read.optionalBoolean("split-spreads-tenants"),
                 read.number("split-bytes", 100L << 30, 0, Long.MAX_VALUE));
-    }
-
-    /** Returns whether a cluster spreads its tenants and splits shards by size. An upgraded one must be told to. */
-    public boolean growsByItself(FeatureLevel level) {
-        return level.allows(FeatureLevel.AUTOMATIC_SPREAD)
-                && spreads.orElseGet(() -> level.beganAt(FeatureLevel.AUTOMATIC_SPREAD));
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.core.ConfigurationException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ReplicationSettingsTest {
@@ -45,8 +44,16 @@ final class ReplicationSettingsTest {
                         50,
                         Duration.ofMinutes(5),
                         Duration.ofSeconds(30),
-                        Optional.empty(),
                         100L << 30));
+    }
+
+    @Test
+    void removedPropertyIsAcceptedOnlyWithTheValueThatNowApplies() {
+        assertThat(ReplicationSettings.of(Map.of("split-spreads-tenants", "false"), 1L << 30)
+                        .autoSplit())
+                .isEqualTo(ReplicationSettings.of(Map.of(), 1L << 30).autoSplit());
+        assertThatThrownBy(() -> ReplicationSettings.of(Map.of("split-spreads-tenants", "true"), 1L << 30))
+                .hasMessageContainingAll("split-spreads-tenants", "delete it", "spread=1");
     }
 
     @Test

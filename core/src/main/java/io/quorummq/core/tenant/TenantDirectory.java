@@ -13,11 +13,6 @@ import java.util.concurrent.CompletionStage;
 public interface TenantDirectory {
     int shardCount();
 
-    /** Returns whether an automatic split may spread a tenant that has no {@code spread} setting. */
-    default boolean spreadsAutomatically() {
-        return false;
-    }
-
     /**
      * Creates a tenant. Fails as {@link Tenants#create} does.
      *
@@ -44,17 +39,7 @@ public interface TenantDirectory {
 
     /** Returns the directory of a cluster that has only the shard with these tenants. */
     static TenantDirectory ofSingleShard(Tenants tenants) {
-        return ofSingleShard(tenants, false);
-    }
-
-    /** Works like {@link #ofSingleShard(Tenants)} for a cluster that may {@linkplain #spreadsAutomatically spread its tenants}. */
-    static TenantDirectory ofSingleShard(Tenants tenants, boolean spreadsAutomatically) {
         return new TenantDirectory() {
-            @Override
-            public boolean spreadsAutomatically() {
-                return spreadsAutomatically;
-            }
-
             @Override
             public int shardCount() {
                 return 1;

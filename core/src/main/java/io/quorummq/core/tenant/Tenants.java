@@ -52,11 +52,6 @@ public interface Tenants {
      */
     CompletionStage<Void> spread(TenantName name, boolean isAllowed);
 
-    /** Works like {@code spread(name, false)}, and also keeps automatic splits from spreading the tenant. */
-    default CompletionStage<Void> forbidSpreading(TenantName name) {
-        return spread(name, false);
-    }
-
     /** Deletes a tenant. Fails while it has credentials, queues, topics or dead letters. */
     CompletionStage<Void> delete(TenantName name);
 
@@ -74,12 +69,6 @@ public interface Tenants {
     /**
      * A tenant's current usage of every quota except the rates, and how many requests its rate limits have rejected
      * since this node became the leader.
-     *
-     * @param isKeptWhole whether an operator has {@linkplain #forbidSpreading forbidden} automatic splits to spread it
      */
-    record TenantStatistics(Tenant tenant, Map<Quota, Long> used, long messages, long throttled, boolean isKeptWhole) {
-        public TenantStatistics(Tenant tenant, Map<Quota, Long> used, long messages, long throttled) {
-            this(tenant, used, messages, throttled, false);
-        }
-    }
+    record TenantStatistics(Tenant tenant, Map<Quota, Long> used, long messages, long throttled) {}
 }

@@ -168,8 +168,8 @@ public final class BenchCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description = {
-                "Measure a tenant with more queues than one shard should hold. Starts three nodes on this machine, creates the queues while the cluster splits its shards, and lists and uses them before and after a node is killed.",
-                "Exits with code 1 if the queues are not spread, or if a queue or a message is missing."
+                "Measure a tenant with more queues than one shard should hold. Starts three nodes on this machine, splits the tenant, creates the queues, and lists and uses them before and after a node is killed.",
+                "Exits with code 1 if a queue or a message is missing."
             })
     int queues(@Mixin QueuesOptions options) throws Exception {
         var settings = settingsOf("queues", options::settings);

@@ -52,7 +52,7 @@ final class ManyQueues {
         return names;
     }
 
-    /** Creates the queues in a shuffled order, so that every shard keeps growing after a split. */
+    /** Creates the queues in a shuffled order, so that all shards work at the same time. */
     void create(CmqClient cmq, Consumer<String> progress) throws Exception {
         var shuffled = new ArrayList<>(names);
         Collections.shuffle(shuffled, new Random(names.size()));

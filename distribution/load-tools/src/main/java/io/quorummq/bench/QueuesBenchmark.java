@@ -2,12 +2,10 @@
 package io.quorummq.bench;
 
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.thread.Poller;
+import io.quorummq.core.tenant.NameRange;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
-import io.quorummq.localcluster.NodeMetrics;
 import io.quorummq.probe.JavaHeap;
-import io.quorummq.replication.ReplicationSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,10 +14,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Creates so many queues in one tenant that the cluster spreads them over shards, and checks that they all work. */
+/** Creates so many queues in one tenant that they are spread over shards, and checks that they all work. */
 final class QueuesBenchmark {
     private static final String TENANT = "many";
     private static final int NODES = 3;
@@ -29,11 +28,7 @@ final class QueuesBenchmark {
 
     private static final String QUEUES_USED = "quorummq_limit_used{limit=\"queues-max\"";
 
-    /** The metric also counts the broker's own queues, such as the dead-letter queues. */
-    private static final int OWN_QUEUES_MAX = 10;
-
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
-    private static final Duration POLL = Duration.ofSeconds(2);
 
     private static final Duration SETTLE = Duration.ofSeconds(3);
 
@@ -55,8 +50,8 @@ final class QueuesBenchmark {
             var tenant = cluster.shards().createTenant(TENANT, 0);
             cluster.shards().allowSpread(TENANT);
             try (var cmq = cluster.cmq(cluster.nodes().get(0), tenant)) {
+                measure("split", () -> split(cluster));
                 measure("create", () -> queues.create(cmq, progress));
-                measure("remaining splits", () -> awaitSplits(cluster));
                 progress.accept("spreading the leaders");
                 cluster.shards().spreadLeaders();
                 measure("list", () -> queues.requireListed(cmq));
@@ -81,51 +76,17 @@ final class QueuesBenchmark {
     }
 
     private void configure(LocalCluster cluster) throws IOException {
-        cluster.setSplitThreshold(settings.shardQueues());
+        cluster.disableAutomaticSplits();
         cluster.setQueueLimit(settings.queues());
     }
 
-    /** Waits until no shard is above the threshold, and then keeps the shards as they are. */
-    private void awaitSplits(LocalCluster cluster) throws IOException, InterruptedException {
-        var counts = Poller.SYSTEM.poll(
-                WAIT_MAX,
-                POLL,
-                () -> {
-                    cluster.requireAlive();
-                    return queuesByShard(cluster);
-                },
-                this::isSpread);
-        if (!isSpread(counts)) {
-            throw new IOException("after " + WAIT_MAX.toSeconds() + " s the shards still have " + counts
-                    + " queues; automatic splits: "
-                    + cluster.placement().snapshot().status().autoSplit());
+    /** Gives each further range of names a shard of its own. */
+    private void split(LocalCluster cluster) throws IOException, InterruptedException {
+        var names = queues.names();
+        for (var first = settings.shardQueues(); first < names.size(); first += settings.shardQueues()) {
+            cluster.shards().split(TENANT, new NameRange(names.get(first), Optional.empty()));
         }
-        cluster.shards().endAutomaticSplits();
         cluster.awaitHealthy(WAIT_MAX);
-    }
-
-    /** A shard that is stopped for a split reports no queues. */
-    private boolean isSpread(List<Integer> counts) {
-        return counts.stream().mapToInt(Integer::intValue).sum() >= settings.queues()
-                && Collections.max(counts) < settings.shardQueues() + OWN_QUEUES_MAX;
-    }
-
-    /** Returns the number of queues in the engine of every possible shard. A node that is too busy counts as empty. */
-    private List<Integer> queuesByShard(LocalCluster cluster) {
-        var lines = new ArrayList<String>();
-        for (var node : cluster.nodes()) {
-            try {
-                node.metrics().lines().stream()
-                        .filter(line -> line.startsWith(QUEUES_USED))
-                        .forEach(lines::add);
-            } catch (IOException e) {
-                progress.accept("failed to read the metrics of " + node + ": " + FailureFormatter.text(e));
-            }
-        }
-        var metrics = new NodeMetrics(lines);
-        return IntStream.range(0, ReplicationSettings.SHARDS_MAX)
-                .mapToObj(shard -> (int) metrics.ofShard(shard).sum(QUEUES_USED))
-                .toList();
     }
 
     private static List<QueuesReport.ShardQueues> shards(LocalCluster cluster)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
+import io.quorummq.replication.ReplicationSettings;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -10,16 +11,12 @@ final class QueuesOptions {
     private static final int QUEUES_MAX = 100_000;
     private static final int SHARD_QUEUES_MIN = 50;
 
-    /** A split leaves two half-full shards, so this many full ones need at most all 16 shards of a cluster. */
-    private static final int FULL_SHARDS_MAX = 7;
+    private static final int SHARDS_MAX = ReplicationSettings.SHARDS_MAX;
 
     @Option(names = "--queues", paramLabel = "N", description = "Number of queues to create (default: 50000)")
     private int queues = 50_000;
 
-    @Option(
-            names = "--shard-queues",
-            paramLabel = "N",
-            description = "Number of queues at which the cluster splits a shard (default: 10000)")
+    @Option(names = "--shard-queues", paramLabel = "N", description = "Number of queues per shard (default: 10000)")
     private int shardQueues = 10_000;
 
     @Option(names = "--kills", paramLabel = "N", description = "Number of failovers (default: 1)")
@@ -35,7 +32,7 @@ final class QueuesOptions {
     /** Throws {@link IllegalArgumentException} if an option is invalid. */
     QueuesBenchmark.Settings settings() {
         BenchSettings.checkRange("--queues", queues, QUEUES_MIN, QUEUES_MAX);
-        var fewest = Math.max(SHARD_QUEUES_MIN, (queues + FULL_SHARDS_MAX - 1) / FULL_SHARDS_MAX);
+        var fewest = Math.max(SHARD_QUEUES_MIN, (queues + SHARDS_MAX - 1) / SHARDS_MAX);
         BenchSettings.checkRange("--shard-queues", shardQueues, fewest, queues / 2);
         BenchSettings.checkRange("--kills", kills, 1, FailoverOptions.KILLS_MAX);
         return new QueuesBenchmark.Settings(queues, shardQueues, kills, clusters.settings());

@@ -22,8 +22,8 @@ final class QueuesOptionsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         --queues=99         | --queues=99, allowed: 100 to 100000
-        --queues=400        | --shard-queues=10000, allowed: 58 to 200
-        --shard-queues=5000 | --shard-queues=5000, allowed: 7143 to 25000
+        --queues=400        | --shard-queues=10000, allowed: 50 to 200
+        --shard-queues=3000 | --shard-queues=3000, allowed: 3125 to 25000
         """)
     void thresholdMustCauseSplitsButNotTooMany(String option, String error) {
         var options = CommandLine.populateCommand(new QueuesOptions(), option);

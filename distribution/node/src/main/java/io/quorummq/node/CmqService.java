@@ -86,7 +86,7 @@ final class CmqService implements NodeService {
     private TenantDirectory directory(Tenants ofShard) {
         var isSingleShard = tenants.shardCount() == 1
                 && ofShard.ownership().records().stream().allMatch(tenant -> tenant.shard() == 0);
-        return isSingleShard ? TenantDirectory.ofSingleShard(ofShard, tenants.spreadsAutomatically()) : tenants;
+        return isSingleShard ? TenantDirectory.ofSingleShard(ofShard) : tenants;
     }
 
     @Override

@@ -126,13 +126,7 @@ final class NodeAssembly {
         var first = shards.metadata();
         management = ShardManagement.of(node, shared, replicas);
         joins = new JoinCoordinator(cluster, first, peers);
-        tenants = new TenantPlacement(
-                shards,
-                layout,
-                metadata.level(),
-                metadata.credentials(),
-                node.scheduler(),
-                node.settings().autoSplit()::growsByItself);
+        tenants = new TenantPlacement(shards, layout, metadata.level(), metadata.credentials(), node.scheduler());
         cmq = new CmqService(node, rest, metadata, first, tenants, metrics.registry());
         admin = new AdminService(node, metadata, first, cmq.requests(), health, metrics);
         tls = tlsMonitor();

@@ -58,28 +58,6 @@ public final class LocalShards {
         run("tenant", "set", tenant, "spread=1");
     }
 
-    /** Turns automatic splits off, and waits for the end of one that is running. */
-    public void endAutomaticSplits() throws IOException, InterruptedException {
-        run("cluster", "auto-split", "off");
-        var begun = System.nanoTime();
-        while (!isBetweenSplits()) {
-            if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
-                throw new ClusterFailure("a split has not ended after " + WAIT_MAX.toSeconds() + " s");
-            }
-        }
-        list();
-    }
-
-    /** The command fails while a shard has no leader. */
-    private boolean isBetweenSplits() throws IOException, InterruptedException {
-        var outcome = cluster.awaitLeader(WAIT_MAX).command("shard", "list", "--json");
-        if (!outcome.isSuccess()) {
-            return false;
-        }
-        var split = JsonCodec.parse(outcome.out(), ShardListing.class).split();
-        return split == null || split.step().hasEnded();
-    }
-
     /** Lists the shards, which must all have a leader. From now on, the cluster's health includes all of them. */
     public ShardListing list() throws IOException, InterruptedException {
         var listing = JsonCodec.parse(run("shard", "list", "--json"), ShardListing.class);

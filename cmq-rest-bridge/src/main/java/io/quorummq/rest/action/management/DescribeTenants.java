@@ -22,7 +22,6 @@ public final class DescribeTenants implements Action {
         var list = ListRequest.of(params, queues.inventory());
         var withShard = queues.seesShards();
         var seesAll = queues.seesAllTenants();
-        var spreads = seesAll && queues.tenantDirectory().spreadsAutomatically();
         var after = Pagination.after(params).orElse("");
         CompletionStage<PartialStatistics> statistics = params.allowsPartial()
                 ? queues.partialTenantStatistics()
@@ -37,9 +36,6 @@ public final class DescribeTenants implements Action {
                             one -> one.tenant().name().value(),
                             one -> members(one, withShard, unavailable))
                     .flag("allTenants", seesAll);
-            if (spreads) {
-                page.flag("automaticSpread", true);
-            }
             return (unavailable.isEmpty() ? page : page.put(ReplyMerger.UNAVAILABLE_SHARDS, unavailable)).reply();
         });
     }
@@ -54,8 +50,8 @@ public final class DescribeTenants implements Action {
         if (unavailable.contains(statistics.tenant().shard())) {
             return members.flag("unavailable", true);
         }
-        if (statistics.tenant().isSpread() || statistics.isKeptWhole()) {
-            members.put("spread", statistics.isKeptWhole() ? 0 : 1);
+        if (statistics.tenant().isSpread()) {
+            members.put("spread", 1);
         }
         members.put("messages", statistics.messages());
         statistics.used().forEach((quota, used) -> members.put(quota.noun(), used));

@@ -22,8 +22,7 @@ public final class SetTenantAttributes implements Action {
         var spread = params.within("spread", 0, 1);
         var changed = spread.isEmpty()
                 ? tenants.limit(name, limits)
-                : (spread.getAsLong() == 1 ? tenants.spread(name, true) : tenants.forbidSpreading(name))
-                        .thenCompose(done -> tenants.limit(name, limits));
+                : tenants.spread(name, spread.getAsLong() == 1).thenCompose(done -> tenants.limit(name, limits));
         return changed.thenApply(done -> Reply.done());
     }
 

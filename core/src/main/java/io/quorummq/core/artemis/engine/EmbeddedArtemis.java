@@ -80,7 +80,6 @@ import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
-import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.limit.ResourceLimit;
@@ -173,7 +172,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server, security.owners(), context.totals(), limits.queues(), queues.deferred(), unreadable);
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
         var delivery = new DeliverySettings(server, context.level(), unreadable);
-        var spreadObstacles = spreadObstacles(tenants);
         var lists = new CatalogLists(server, accounts, authorization::isEnforced);
         security.owners().afterChange(lists::invalidate);
         return List.of(
@@ -181,15 +179,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 tenants,
                 new DisabledRoutes(server, unreadable),
                 consumerTracker(tenants),
-                spreadObstacles,
-                new SplitCheck(
-                        server,
-                        security.owners(),
-                        server.owners(),
-                        accounts,
-                        context.clock(),
-                        server.answers(),
-                        spreadObstacles),
+                new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock(), server.answers()),
                 new LoadSampler(server, security.owners(), accounts, queues.deferred(), System::nanoTime),
                 creationTimes,
                 lists,
@@ -245,17 +235,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 context.clock(),
                 context.level(),
                 () -> remote().isEnabled());
-    }
-
-    private SpreadObstacles spreadObstacles(TenantEngine tenants) {
-        return new SpreadObstacles(
-                server,
-                tenants,
-                context.unreadableItems(),
-                security.accounts(),
-                () -> context.part(OutboxEngine.class).messageBytesMax(),
-                context.clock(),
-                context.level());
     }
 
     /** Returns the plugins that enforce rules on clients independently of the engine's parts. */

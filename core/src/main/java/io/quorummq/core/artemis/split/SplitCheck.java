@@ -8,7 +8,6 @@ import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.MatchedNames;
-import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.NameRange;
@@ -40,7 +39,6 @@ public final class SplitCheck implements SendStep.Provider {
     private final ActiveMQServer server;
     private final TenantResolver tenants;
     private final PreparedBranchTenants branches;
-    private final SpreadObstacles spreadObstacles;
 
     public SplitCheck(
             ActiveMQServer server,
@@ -48,9 +46,7 @@ public final class SplitCheck implements SendStep.Provider {
             XaOwnerRegistry owners,
             Credentials credentials,
             InstantSource clock,
-            DeferredResponses responses,
-            SpreadObstacles spreadObstacles) {
-        this.spreadObstacles = spreadObstacles;
+            DeferredResponses responses) {
         this.server = server;
         this.tenants = tenants;
         this.branches = new PreparedBranchTenants(server, tenants, owners, credentials, clock, responses);
@@ -206,17 +202,15 @@ public final class SplitCheck implements SendStep.Provider {
 
     /** Works like {@link #obstacle(TenantName)} for a range of the tenant's names. */
     public Optional<String> obstacle(TenantName tenant, NameRange range) {
-        return obstacle(tenant, range, false);
+        return needsSpreading(tenant)
+                ? Optional.of("tenant " + tenant + " does not allow splits of its names; run 'quorummq tenant set "
+                        + tenant + " spread=1' first")
+                : obstacleOnceSpread(tenant, range);
     }
 
-    /**
-     * Works like {@link #obstacle(TenantName, NameRange)}.
-     *
-     * @param isAutomatic whether the split may spread the tenant, unless that would harm its applications
-     */
-    public Optional<String> obstacle(TenantName tenant, NameRange range, boolean isAutomatic) {
+    /** Works like {@link #obstacle(TenantName, NameRange)}, but assumes that the tenant is spread. */
+    public Optional<String> obstacleOnceSpread(TenantName tenant, NameRange range) {
         return tenantObstacle(tenant)
-                .or(() -> tenants.isSpread(tenant) ? Optional.empty() : spreadObstacle(tenant, isAutomatic))
                 .or(() -> rangeObstacle(tenant, range))
                 .or(() ->
                         branches.involving(tenant).map(xid -> describeBranch(xid, "names on both sides of the split")));
@@ -225,16 +219,6 @@ public final class SplitCheck implements SendStep.Provider {
     /** Returns whether the first obstacle to moving a range is that the tenant is not spread. */
     public boolean needsSpreading(TenantName tenant) {
         return tenantObstacle(tenant).isEmpty() && !tenants.isSpread(tenant);
-    }
-
-    private Optional<String> spreadObstacle(TenantName tenant, boolean isAutomatic) {
-        var command = "'quorummq tenant set " + tenant + " spread=1'";
-        return isAutomatic
-                ? spreadObstacles
-                        .of(tenant)
-                        .map(reason ->
-                                "the tenant is not spread, because " + reason + "; spread it anyway with " + command)
-                : Optional.of("tenant " + tenant + " does not allow splits of its names; run " + command + " first");
     }
 
     private Optional<String> rangeObstacle(TenantName tenant, NameRange range) {

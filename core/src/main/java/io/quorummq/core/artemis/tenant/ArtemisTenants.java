@@ -46,8 +46,7 @@ public record ArtemisTenants(
         FeatureLevel level,
         FutureExecutor control,
         InstantSource clock,
-        ConsumerLogins consumerLogins,
-        SpreadObstacles spreadObstacles)
+        ConsumerLogins consumerLogins)
         implements Tenants {
     private static final int TENANTS_MAX = 1000;
 
@@ -114,11 +113,7 @@ public record ArtemisTenants(
         used.put(Quota.LEASED, usage.hidden().leased());
         used.put(Quota.DELAYED, usage.delayed());
         return new TenantStatistics(
-                usage.tenant(),
-                used,
-                holdings.messages(),
-                usage.rate().rejectedCount(),
-                spreadObstacles.isForbidden(usage.tenant()));
+                usage.tenant(), used, holdings.messages(), usage.rate().rejectedCount());
     }
 
     @Override
@@ -218,15 +213,6 @@ public record ArtemisTenants(
             }
             return null;
         });
-    }
-
-    @Override
-    public CompletionStage<Void> forbidSpreading(TenantName name) {
-        return spread(name, false)
-                .thenCompose(stored -> control.call(() -> {
-                    spreadObstacles.forbid(atHome(name));
-                    return null;
-                }));
     }
 
     /** Returns the record of a tenant whose home is this shard. */

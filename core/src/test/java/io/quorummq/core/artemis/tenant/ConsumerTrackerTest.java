@@ -22,11 +22,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.jms.management.JMSManagementHelper;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a shard remembers which logins consume which names. */
 final class ConsumerTrackerTest {
@@ -90,6 +93,29 @@ final class ConsumerTrackerTest {
         engine.credentials().put(OPERATOR, TestEngine.CREDENTIAL.withNear("jobs"));
         assertThat(tracker().separatedBy(TenantName.DEFAULT, NameRange.ofPrefix("jobs")))
                 .containsExactly(OPERATOR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void operatorThatOnlySendsToATenantIsSeparatedByItsMove(boolean isManagement) throws JMSException {
+        try (var connection = connect(TestEngine.CREDENTIAL);
+                var own = connect(APP)) {
+            var ofTenant = own.createSession();
+            ofTenant.createProducer(ofTenant.createQueue("acme.orders")).send(ofTenant.createMessage());
+            var session = connection.createSession();
+            session.createProducer(session.createQueue("jobs")).send(session.createMessage());
+            assertThat(tracker().separatedBy(ACME)).isEmpty();
+
+            var message = session.createMessage();
+            JMSManagementHelper.putAttribute(message, "queue.acme.orders", "messageCount");
+            session.createProducer(session.createQueue(isManagement ? "activemq.management" : "acme.orders"))
+                    .send(message);
+        }
+        awaitStored(1);
+        engine.restart();
+
+        assertThat(tracker().separatedBy(ACME)).containsExactly(OPERATOR);
+        assertThat(tracker().separatedBy(TenantName.DEFAULT)).containsExactly(OPERATOR);
     }
 
     @Test

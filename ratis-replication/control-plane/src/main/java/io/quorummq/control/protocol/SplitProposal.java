@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param range null for the whole tenant
  * @param rate the messages that are enqueued or acknowledged per second in that part
- * @param obstacle why no part can move and what to do, in which case the other components have no meaning
+ * @param obstacle why no part can move and what to do, in which case the other components have no meaning unless the
+ *     proposal {@link #needsSpreading}
  */
 public record SplitProposal(
         TenantName tenant,
@@ -27,6 +28,22 @@ public record SplitProposal(
 
     public static SplitProposal none(String obstacle) {
         return new SplitProposal(TenantName.DEFAULT, null, 0, 0, obstacle);
+    }
+
+    /** Returns this proposal of a range for a tenant that is not spread yet. */
+    public SplitProposal onceSpread() {
+        return new SplitProposal(
+                tenant,
+                range,
+                queues,
+                rate,
+                "it would have to divide tenant " + tenant + "; allow that with 'quorummq tenant set " + tenant
+                        + " spread=1'");
+    }
+
+    /** Returns whether the only obstacle is that the tenant is not spread. */
+    public boolean needsSpreading() {
+        return obstacle != null && range != null;
     }
 
     public String description() {

@@ -78,8 +78,7 @@ public record TenantListing(
                                 tenant(one),
                                 quotas(one, Quota::noun),
                                 JsonMembers.number(one, "messages"),
-                                JsonMembers.number(one, "throttled"),
-                                one.path("keptWhole").asBoolean()))
+                                JsonMembers.number(one, "throttled")))
                         .toList(),
                 json.path(REJECTION).textValue(),
                 json.path(ErrorDetails.MEMBER)
@@ -138,9 +137,6 @@ public record TenantListing(
         statistics.used().forEach((quota, used) -> members.put(quota.noun(), used));
         members.put("messages", statistics.messages());
         members.put("throttled", statistics.throttled());
-        if (statistics.isKeptWhole()) {
-            members.put("keptWhole", true);
-        }
         return members;
     }
 }

@@ -73,7 +73,7 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
     private static Optional<String> lastingObstacle(ShardSplit split, LeaderContext leader) {
         var check = leader.broker().splitCheck();
         var found = split.range().isPresent()
-                ? check.obstacle(split.tenant(), split.range().get(), split.isAutomatic())
+                ? check.obstacle(split.tenant(), split.range().get())
                 : check.obstacle(split.tenant());
         return found.or(() -> separatedConsumers(split, leader));
     }
@@ -102,7 +102,7 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
                 .map(login ->
                         ". Persistent MQTT sessions, such as those of " + login + ", do not move with their login")
                 .orElse("");
-        return Optional.of("the split would separate these logins from queues or topics that they consume: " + shown
+        return Optional.of("the split would separate these logins from queues or topics that they use: " + shown
                 + advice + sessions);
     }
 }

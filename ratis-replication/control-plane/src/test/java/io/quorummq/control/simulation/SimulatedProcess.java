@@ -132,8 +132,7 @@ final class SimulatedProcess {
                 firstElection,
                 node::isDiskFull);
         leaders = new LeaderDirectory(self, shards, () -> !node.isDiskFull(), peers, scheduler);
-        tenants = new TenantPlacement(
-                shards, layout, FeatureLevel.LATEST, id -> Optional.empty(), scheduler, level -> true);
+        tenants = new TenantPlacement(shards, layout, FeatureLevel.LATEST, id -> Optional.empty(), scheduler);
         var list = new ArrayList<NodeService>(
                 List.of(layout, newShardCheck, dataReplicas, splits, leaders, firstElection, tenants));
         list.add(new EmptyOutboxes());

@@ -39,7 +39,6 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.ArtemisTenants;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
-import io.quorummq.core.artemis.tenant.SpreadObstacles;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.limit.LimitUsage;
@@ -148,8 +147,7 @@ public final class ArtemisBroker implements Broker {
                 context.level(),
                 control,
                 context.clock(),
-                context.part(ConsumerTracker.class),
-                context.part(SpreadObstacles.class));
+                context.part(ConsumerTracker.class));
         this.topics = new ArtemisTopics(
                 server,
                 context.part(TopicEngine.class),

@@ -40,7 +40,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,7 +63,6 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
     private final FeatureLevel level;
     private final Credentials credentials;
     private final Scheduler scheduler;
-    private final Predicate<FeatureLevel> growsByItself;
     private final OwnerCommands owners;
     private final StatisticsCollector collector;
     private final ExecutorService thread;
@@ -77,13 +75,7 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
     record TenantRequest(TenantName tenant) {}
 
     public TenantPlacement(
-            Shards shards,
-            ReplicatedLayout layout,
-            FeatureLevel level,
-            Credentials credentials,
-            Scheduler scheduler,
-            Predicate<FeatureLevel> growsByItself) {
-        this.growsByItself = growsByItself;
+            Shards shards, ReplicatedLayout layout, FeatureLevel level, Credentials credentials, Scheduler scheduler) {
         this.shards = shards;
         this.layout = layout;
         this.level = level;
@@ -124,11 +116,6 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
     @Override
     public int shardCount() {
         return layout.current().shardCount();
-    }
-
-    @Override
-    public boolean spreadsAutomatically() {
-        return growsByItself.test(level);
     }
 
     @Override

@@ -98,8 +98,7 @@ public final class AutoSplitCoordinator implements NodeService {
 
     private SplitPolicy policy() {
         var thresholds = settings.autoSplit();
-        return new SplitPolicy(
-                thresholds, !settings.leaderBalanceDelay().isZero(), thresholds.growsByItself(splits.level()), limits);
+        return new SplitPolicy(thresholds, !settings.leaderBalanceDelay().isZero(), limits);
     }
 
     @Override
@@ -109,12 +108,9 @@ public final class AutoSplitCoordinator implements NodeService {
 
     /** Starts a round if one is due. */
     private void check() {
-        var policy = policy();
-        var thresholds = policy.settings();
+        var thresholds = settings.autoSplit();
         var serving = shards.metadata().serving();
-        var hasThreshold = thresholds.queues() > 0
-                || !thresholds.busyTime().isZero()
-                || (policy.grows() && thresholds.bytes() > 0);
+        var hasThreshold = thresholds.queues() > 0 || !thresholds.busyTime().isZero() || thresholds.bytes() > 0;
         var now = nanoTicker.getAsLong();
         var current = term;
         if (serving.isEmpty()
@@ -206,15 +202,13 @@ public final class AutoSplitCoordinator implements NodeService {
         if (needs.isEmpty()) {
             return CompletableFuture.completedFuture(SplitDecision.NOTHING);
         }
-        return Futures.allOf(needs.stream()
-                        .map(need -> askForProposal(need, policy.grows()))
-                        .toList())
+        return Futures.allOf(needs.stream().map(this::askForProposal).toList())
                 .thenApply(proposals -> policy.decide(cluster, need -> proposals.get(needs.indexOf(need))));
     }
 
-    private CompletableFuture<SplitProposal> askForProposal(SplitNeed need, boolean maySpread) {
+    private CompletableFuture<SplitProposal> askForProposal(SplitNeed need) {
         var request = new LoadReporter.ProposalRequest(
-                need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE, maySpread);
+                need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE);
         return shards.execute(need.shard().shard(), Call.of(LoadReporter.PROPOSAL, request))
                 .exceptionally(failure -> SplitProposal.none("its leader did not respond: " + messageOf(failure)));
     }
@@ -286,6 +280,12 @@ public final class AutoSplitCoordinator implements NodeService {
                 true,
                 decision.step().stream().map(SplitDecision.Step::description).toList(),
                 obstacles);
+    }
+
+    @Override
+    public List<String> warnings() {
+        var current = term;
+        return current == null ? List.of() : current.decision.recommendations();
     }
 
     int obstacleCount() {

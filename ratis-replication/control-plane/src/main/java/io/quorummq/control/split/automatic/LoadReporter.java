@@ -38,11 +38,8 @@ public final class LoadReporter implements NodeService {
     private final BooleanSupplier isBackingUp;
     private final ProcessorUsage processors;
 
-    /** Says what to divide instead of the queues, and whether a tenant may be spread. An older leader sends only the first. */
-    record ProposalRequest(
-            boolean isByRate,
-            @Nullable Boolean isBySize,
-            @Nullable Boolean maySpread) {
+    /** Says what to divide instead of the queues. An older leader sends only the first. */
+    record ProposalRequest(boolean isByRate, @Nullable Boolean isBySize) {
         Measure measure() {
             if (isByRate) {
                 return Measure.RATE;
@@ -96,15 +93,11 @@ public final class LoadReporter implements NodeService {
         var names = broker.loadSampler().names().stream().collect(Collectors.groupingBy(NameLoad::tenant));
         var parts = names.entrySet().stream()
                 .sorted(Comparator.comparing(part -> part.getKey().value()))
-                .map(part -> {
-                    var tenant = tenants.get(part.getKey());
-                    var mayDivide = tenant.isSpread() || Boolean.TRUE.equals(request.maySpread());
-                    return new SplitProposer.TenantPart(
-                            tenant.withSpread(mayDivide),
-                            part.getValue(),
-                            mayDivide ? logins.groups(tenant.name()) : List.of(),
-                            mayDivide ? broker.loadSampler().busyLogins(tenant.name()) : List.of());
-                })
+                .map(part -> new SplitProposer.TenantPart(
+                        tenants.get(part.getKey()),
+                        part.getValue(),
+                        logins.groups(part.getKey()),
+                        broker.loadSampler().busyLogins(part.getKey())))
                 .toList();
         return new SplitProposer(shard.number(), parts, request.measure())
                 .propose(part -> rejection(broker, logins, part));
@@ -115,13 +108,12 @@ public final class LoadReporter implements NodeService {
         var tenant = part.tenant();
         var range = part.range();
         if (range != null) {
-            return check.obstacle(tenant, range, true).or(() -> check.crossingRoute(tenant, range));
+            return check.obstacleOnceSpread(tenant, range).or(() -> check.crossingRoute(tenant, range));
         }
         var operators = logins.separatedBy(tenant);
         return operators.isEmpty()
                 ? check.obstacle(tenant).or(() -> check.crossingRoute(tenant)).or(() -> check.leadingWildcard(tenant))
-                : Optional.of(
-                        "that would cut off consumers of the operators " + SplitProposer.listed(operators.stream())
-                                + "; give them credentials of the tenants that they consume");
+                : Optional.of("that would cut off the operators " + SplitProposer.listed(operators.stream())
+                        + "; give them credentials of the tenants that they use");
     }
 }

@@ -22,11 +22,9 @@ import java.util.function.LongFunction;
  * never merged, so a split must be both safe and useful.
  *
  * @param movesLeaders false if the operator places the leaders
- * @param grows whether the cluster {@linkplain AutoSplitSettings#growsByItself grows by itself}
  * @param limits returns the limits of an engine with the given number of bytes
  */
-record SplitPolicy(
-        AutoSplitSettings settings, boolean movesLeaders, boolean grows, LongFunction<ResourceLimits> limits) {
+record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, LongFunction<ResourceLimits> limits) {
     /** A shard is near its queue limit from this percentage on. */
     private static final int NEAR_LIMIT_PERCENT = 80;
 
@@ -49,7 +47,8 @@ record SplitPolicy(
         var heap = new HeapShares(cluster, limits);
         var needs = new ArrayList<SplitNeed>();
         cluster.reports().forEach((node, report) -> {
-            report.shards().forEach(shard -> queueNeed(shard, node, heap).ifPresent(needs::add));
+            report.shards()
+                    .forEach(shard -> queueNeed(cluster, shard, node, heap).ifPresent(needs::add));
             loadNeed(cluster, node).ifPresent(needs::add);
             report.shards().forEach(shard -> sizeNeed(cluster, shard, node).ifPresent(needs::add));
         });
@@ -59,12 +58,16 @@ record SplitPolicy(
         return needs;
     }
 
-    private Optional<SplitNeed> queueNeed(ShardLoad shard, String leader, HeapShares heap) {
-        if (settings.queues() == 0) {
+    /** The number of queues alone is worth a shard only while a node has none to lead. */
+    private Optional<SplitNeed> queueNeed(ClusterLoad cluster, ShardLoad shard, String leader, HeapShares heap) {
+        var nodes = cluster.placement().nodes().stream()
+                .filter(node -> !node.isDraining())
+                .count();
+        if (settings.queues() == 0 || nodes == 1) {
             return Optional.empty();
         }
         var count = "it has " + shard.queues() + " queues";
-        if (shard.queues() >= settings.queues()) {
+        if (shard.queues() >= settings.queues() && cluster.shardCount() < nodes) {
             return Optional.of(
                     new SplitNeed(shard, leader, Cause.QUEUE_COUNT, count + "; split-queues is " + settings.queues()));
         }
@@ -79,7 +82,7 @@ record SplitPolicy(
     private Optional<SplitNeed> sizeNeed(ClusterLoad cluster, ShardLoad shard, String leader) {
         var hasSpareNodes = cluster.usableNodes().size() > cluster.placement().copies();
         return shard.bytes()
-                .filter(bytes -> grows && hasSpareNodes && settings.bytes() > 0 && bytes >= settings.bytes())
+                .filter(bytes -> hasSpareNodes && settings.bytes() > 0 && bytes >= settings.bytes())
                 .map(bytes -> new SplitNeed(
                         shard,
                         leader,
@@ -115,7 +118,10 @@ record SplitPolicy(
                 .toList();
         return new SplitDecision(
                 decisions.stream().flatMap(one -> one.step().stream()).findFirst(),
-                decisions.stream().flatMap(one -> one.obstacles().stream()).toList());
+                decisions.stream().flatMap(one -> one.obstacles().stream()).toList(),
+                decisions.stream()
+                        .flatMap(one -> one.recommendations().stream())
+                        .toList());
     }
 
     private SplitDecision decide(ClusterLoad cluster, SplitNeed need, SplitProposal part) {
@@ -132,10 +138,13 @@ record SplitPolicy(
             return SplitDecision.blocked(
                     need, "the cluster has the maximum of " + ReplicationSettings.SHARDS_MAX + " shards");
         }
-        return Optional.ofNullable(part.obstacle())
+        var obstacle = Optional.ofNullable(part.obstacle());
+        return obstacle.filter(any -> !part.needsSpreading())
                 .or(() -> heapObstacle(cluster, need, part))
                 .or(() -> isLoad ? loadObstacle(cluster, need, part) : Optional.empty())
-                .map(obstacle -> SplitDecision.blocked(need, obstacle))
+                .map(reason -> SplitDecision.blocked(need, reason))
+                .or(() -> obstacle.map(
+                        reason -> SplitDecision.blocked(need, reason).asRecommendation()))
                 .orElseGet(() -> SplitDecision.of(new SplitDecision.Split(need, part)));
     }
 

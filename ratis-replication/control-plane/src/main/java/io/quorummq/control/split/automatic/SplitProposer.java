@@ -43,7 +43,6 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
     /**
      * What the shard has of one tenant.
      *
-     * @param tenant spread if a range of its names may move
      * @param names not empty
      * @param groups the logins that would lose a name on another shard
      * @param busy the logins whose messages would pass through two shards
@@ -53,9 +52,9 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
     private record Candidate(SplitProposal proposal, double weight) {}
 
     /**
-     * Returns the best proposal that passes the check.
+     * Returns the best proposal that passes the check. One that needs its tenant to be spread first comes last.
      *
-     * @param check describes why the shard would reject a proposal, if it would
+     * @param check describes why the shard would reject a proposal even if its tenant were spread
      */
     SplitProposal propose(Function<SplitProposal, Optional<String>> check) {
         var total = tenants.stream().mapToDouble(this::weight).sum();
@@ -65,8 +64,10 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
         var candidates = tenants.stream()
                 .flatMap(part -> candidates(part, total / 2))
                 .filter(candidate -> smallerPercent(candidate, total) >= percentMin())
-                .sorted(Comparator.comparingDouble(
-                        candidate -> -smallerPercent(candidate, total) - preferencePercent(candidate.proposal())))
+                .sorted(Comparator.comparing(
+                                (Candidate candidate) -> candidate.proposal().needsSpreading())
+                        .thenComparingDouble(candidate ->
+                                -smallerPercent(candidate, total) - preferencePercent(candidate.proposal())))
                 .map(Candidate::proposal)
                 .toList();
         var rejections = new ArrayList<String>();
@@ -86,15 +87,13 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
         if (tenant.ranges().isEmpty()) {
             candidates.add(candidate(part, null));
         }
-        if (tenant.isSpread()) {
-            var weights = part.names().stream().collect(Collectors.toMap(NameLoad::name, this::weight, Double::sum));
-            new RangeFinder(
-                            weights,
-                            Stream.concat(part.groups().stream(), part.busy().stream())
-                                    .toList())
-                    .nearest(target, tenant.ranges().of(shard, tenant.shard()))
-                    .ifPresent(range -> candidates.add(candidate(part, range)));
-        }
+        var weights = part.names().stream().collect(Collectors.toMap(NameLoad::name, this::weight, Double::sum));
+        new RangeFinder(
+                        weights,
+                        Stream.concat(part.groups().stream(), part.busy().stream())
+                                .toList())
+                .nearest(target, tenant.ranges().of(shard, tenant.shard()))
+                .ifPresent(range -> candidates.add(candidate(part, range)));
         return candidates.stream();
     }
 
@@ -108,7 +107,9 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
                 moving.stream().mapToLong(NameLoad::queues).sum(),
                 Math.round(moving.stream().mapToDouble(NameLoad::rate).sum()),
                 null);
-        return new Candidate(proposal, moving.stream().mapToDouble(this::weight).sum());
+        return new Candidate(
+                range == null || part.tenant().isSpread() ? proposal : proposal.onceSpread(),
+                moving.stream().mapToDouble(this::weight).sum());
     }
 
     private static double smallerPercent(Candidate candidate, double total) {
@@ -136,10 +137,6 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
         if (100 * weight(largest) < percentMin() * total) {
             return "a split moves one tenant, and none has " + percentMin() + "% of its " + noun
                     + "; add a shard for new tenants with 'quorummq shard add'";
-        }
-        if (!tenant.isSpread()) {
-            return "most of its " + noun + " belong to tenant " + tenant.name()
-                    + "; allow splits inside it with 'quorummq tenant set " + tenant.name() + " spread=1'";
         }
         if (!largest.busy().isEmpty()) {
             return "a split would add load, because one leader serves all connections of a login, and these use names on both sides: "

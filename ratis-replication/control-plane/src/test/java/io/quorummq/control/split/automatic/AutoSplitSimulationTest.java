@@ -41,6 +41,13 @@ final class AutoSplitSimulationTest {
     private void run(Random random) {
         var cluster =
                 new SimulatedShards(List.of(1, 3, 3, 4, 6, 9, 15).get(random.nextInt(7)), 128L << random.nextInt(10));
+        if (cluster.nodes.size() == 15 && random.nextBoolean()) {
+            // The operator has added most of the shards that a cluster can have.
+            for (var first = 1; first < 13; first++) {
+                cluster.addShard(cluster.nodes.get(first), cluster.nodes.subList(first, first + 3));
+            }
+            cluster.balance();
+        }
         for (var tenants = 1 + random.nextInt(6); tenants > 0; tenants--) {
             var tenant = new Tenant(new TenantName("t" + tenants), Map.of(), 1, random.nextInt(cluster.leaders.size()));
             cluster.tenants.put(tenant.name(), randomTenant(tenant.withSpread(random.nextInt(3) > 0), random));
@@ -79,6 +86,10 @@ final class AutoSplitSimulationTest {
             assertThat(steps).as("steps without settling").isLessThan(STEPS_MAX);
             var limitsBefore =
                     cluster.nodes.stream().mapToLong(cluster::queuesMaxOn).min();
+            if (next.get() instanceof SplitDecision.Split split && split.part().range() != null) {
+                assertThat(cluster.tenants.get(split.part().tenant()).tenant().isSpread())
+                        .isTrue();
+            }
             cluster.perform(next.get());
             if (next.get() instanceof SplitDecision.Split split) {
                 seen.add(split.need().cause().name());
@@ -110,8 +121,8 @@ final class AutoSplitSimulationTest {
     private static void checkUsefulness(SimulatedShards cluster, SplitNeed need) {
         var before = need.shard();
         var target = cluster.leaders.size() - 1;
+        assertThat(cluster.nodes).hasSizeGreaterThan(need.cause() == SplitNeed.Cause.QUEUE_COUNT ? target : 1);
         if (need.cause() == SplitNeed.Cause.LOAD) {
-            assertThat(cluster.nodes).hasSizeGreaterThan(1);
             assertThat(cluster.rateOn(target)).isBetween(before.rate() / 6, before.rate() * 5 / 6);
         } else {
             assertThat(10 * cluster.queuesOn(target)).isBetween(before.queues(), 9 * before.queues());

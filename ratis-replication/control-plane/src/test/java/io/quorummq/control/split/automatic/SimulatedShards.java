@@ -51,7 +51,6 @@ final class SimulatedShards {
     boolean movesLeaders = true;
     long connections;
     long bytesPerName;
-    boolean grows = true;
 
     private final long heapMegabytes;
     private final LoadHistory history = new LoadHistory(SETTINGS);
@@ -91,12 +90,18 @@ final class SimulatedShards {
         return this;
     }
 
+    /** Forbids splits inside all tenants. */
+    SimulatedShards notSpread() {
+        tenants.replaceAll((name, part) -> new Part(part.tenant().withSpread(false), part.names(), part.groups()));
+        return this;
+    }
+
     /** Lets time pass, and returns what the policy then decides. */
     SplitDecision decideAfter(Duration passed) {
         history.observe(placement(), reports(), time.toNanos());
         time = time.plus(passed);
         var load = history.observe(placement(), reports(), time.toNanos());
-        return new SplitPolicy(SETTINGS, movesLeaders, grows, this::limits).decide(load, this::propose);
+        return new SplitPolicy(SETTINGS, movesLeaders, this::limits).decide(load, this::propose);
     }
 
     private SplitProposal propose(SplitNeed need) {
@@ -112,7 +117,7 @@ final class SimulatedShards {
                 .filter(part -> !part.names().isEmpty())
                 .toList();
         var measure = new LoadReporter.ProposalRequest(
-                        need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE, true)
+                        need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE)
                 .measure();
         return new SplitProposer(shard, parts, measure).propose(part -> Optional.empty());
     }

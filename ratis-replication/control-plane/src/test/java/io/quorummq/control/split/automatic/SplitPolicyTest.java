@@ -23,11 +23,31 @@ final class SplitPolicyTest {
     }
 
     @Test
+    void queuesAreSplitOnlyWhileANodeHasNoShardToLead() {
+        assertThat(outcome(new SimulatedShards(1, 8192).with("acme", 0, 10, 10_000, 0)))
+                .isEmpty();
+        assertThat(outcome(new SimulatedShards(1, 1024).with("acme", 0, 10, 7000, 0)))
+                .isEmpty();
+        assertThat(settle(new SimulatedShards(3, 65_536).with("acme", 0, 100, 100_000, 0)))
+                .hasSize(2);
+    }
+
+    @Test
+    void spreadingIsRecommendedOnlyIfASplitWouldFollow() {
+        var whole = large().notSpread().decideAfter(LONG);
+        var tiny = new SimulatedShards(3, 100).with("acme", 0, 10, 10_000, 0).notSpread();
+
+        assertThat(whole.step()).isEmpty();
+        assertThat(whole.recommendations()).singleElement().asString().contains("quorummq tenant set acme spread=1");
+        assertThat(tiny.decideAfter(LONG).recommendations()).isEmpty();
+        assertThat(outcome(tiny)).contains("-Xmx");
+    }
+
+    @Test
     void aLargeShardIsSplitIfSomeNodesNeedNotStoreIt() {
         assertThat(outcome(storing(5, 11))).contains("split tenant acme (names from q105 onward)", "split-bytes is");
         assertThat(outcome(storing(5, 9))).isEmpty();
         assertThat(outcome(storing(3, 11))).isEmpty();
-        assertThat(outcome(storing(5, 11), cluster -> cluster.grows = false)).isEmpty();
     }
 
     private static SimulatedShards storing(int nodes, long gigabytesPerQueue) {
@@ -48,7 +68,7 @@ final class SplitPolicyTest {
 
     @Test
     void theSeventeenthShardIsNotCreated() {
-        var cluster = new SimulatedShards(3, 65_536).with("acme", 0, 10, 10_000, 0);
+        var cluster = new SimulatedShards(3, 65_536).with("acme", 0, 10, 10, 1000);
         while (cluster.leaders.size() < 16) {
             cluster.addShard("n2", cluster.nodes);
         }

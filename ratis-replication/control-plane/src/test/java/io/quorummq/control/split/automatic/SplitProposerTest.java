@@ -63,6 +63,13 @@ final class SplitProposerTest {
     }
 
     @Test
+    void aTenantThatCanMoveIsPreferredToSpreadingAnother() {
+        assertThat(propose(part(ACME, 85), part(tenant("small"), 15)))
+                .returns(null, SplitProposal::range)
+                .returns(null, SplitProposal::obstacle);
+    }
+
+    @Test
     void aRangeStaysWithinTheNamesOfTheShard() {
         var divided = SPREAD.withRanges(NameRanges.NONE
                 .with(new NameRange("q70x", Optional.of("q71")), 1)

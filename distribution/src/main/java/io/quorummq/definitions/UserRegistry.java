@@ -4,6 +4,7 @@ package io.quorummq.definitions;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.StoredKeys;
 import java.util.List;
 
 /** Manages the credentials of a cluster. A change that is rejected throws {@link CredentialException}. */
@@ -13,7 +14,7 @@ public interface UserRegistry {
 
     /** Returns whether the key is one of the valid keys of a listed user. */
     default boolean hasKey(User user, String key) {
-        return user.keys().contains(key);
+        return StoredKeys.contain(user.keys(), key);
     }
 
     /** Returns whether this depends on the caller's login. {@link #list} then has no keys. */

@@ -100,7 +100,7 @@ final class RestAuthenticator {
     /** The error does not reveal whether the user exists; the log does. */
     private String verify(String user, String password, InetAddress client) {
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
-        if (keys.stream().anyMatch(key -> passwords.matches(key, password))) {
+        if (passwords.matchingKey(keys, password).isPresent()) {
             failedLogins.succeeded(client, user, password);
             return user;
         }

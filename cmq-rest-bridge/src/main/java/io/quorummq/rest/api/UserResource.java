@@ -6,9 +6,9 @@ import static io.quorummq.rest.api.Field.integer;
 import static io.quorummq.rest.api.Field.objects;
 import static io.quorummq.rest.api.Field.text;
 import static io.quorummq.rest.api.Field.texts;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.tenant.TenantName;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -18,7 +18,6 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.core.Response;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -163,7 +162,7 @@ public final class UserResource {
     }
 
     private static boolean hasKey(Credential user, String key) {
-        return user.keys().stream().anyMatch(own -> MessageDigest.isEqual(own.getBytes(UTF_8), key.getBytes(UTF_8)));
+        return StoredKeys.contain(user.keys(), key);
     }
 
     private static @Nullable List<String> roles(RestCall call) {

@@ -237,9 +237,9 @@ public record Credential(
         return olderKey == null ? List.of(secretKey) : List.of(secretKey, olderKey);
     }
 
-    /** Returns the keys that are not hashed. Only these can be used for signing and for SCRAM. */
+    /** Returns the keys that are not hashed. Only these can be used for signing. */
     public List<String> plaintextKeys() {
-        return keys().stream().filter(key -> !HashedKey.isHashed(key)).toList();
+        return keys().stream().filter(StoredKeys::isPlaintext).toList();
     }
 
     /** Returns whether the credential has all permissions in its tenant, regardless of {@code <security-settings>}. */

@@ -3,65 +3,105 @@ package io.quorummq.core.credential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.GeneralSecurityException;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Verifies passwords against stored keys and caches successful hash checks. Artemis verifies the password for each
- * message, and hashing deliberately takes milliseconds.
+ * Verifies passwords against stored keys. Hashing deliberately takes milliseconds, and every HTTP request is a login, so
+ * the results are cached. Once a hash has matched, no password is hashed for it again, whether it is right or wrong.
  */
 public final class PasswordVerifier {
-    private static final int PROVED_MAX = 10_000;
-    private static final int KEY_BYTES = 32;
+    private static final int PROVED_MAX = 2 * CredentialLines.CREDENTIALS_MAX;
+    private static final int WRONG_MAX = 10_000;
+    private static final int SALT_BYTES = 16;
 
-    private final SecretKeySpec processKey;
-    /** Maps each stored hash to a keyed digest of the password that was verified against it. */
-    private final ConcurrentMap<String, byte[]> proved = new ConcurrentHashMap<>();
+    private final byte[] processSalt = new byte[SALT_BYTES];
+
+    /** Maps each stored hash to a fast digest of its password. */
+    private final Map<String, byte[]> proved = new ConcurrentHashMap<>();
+
+    /** Lets a client repeat an outdated password at no cost. */
+    private final Set<WrongPassword> wrong = ConcurrentHashMap.newKeySet();
+
+    /** What is known about a password without hashing it. */
+    private enum Verdict {
+        RIGHT,
+        WRONG,
+        UNKNOWN
+    }
+
+    private record WrongPassword(String stored, long digest) {
+        WrongPassword(String stored, byte[] digest) {
+            this(stored, ByteBuffer.wrap(digest).getLong());
+        }
+    }
 
     public PasswordVerifier(SecureRandom random) {
-        var bytes = new byte[KEY_BYTES];
-        random.nextBytes(bytes);
-        processKey = new SecretKeySpec(bytes, "HmacSHA256");
+        random.nextBytes(processSalt);
     }
 
-    /**
-     * Returns whether the password matches the key. The comparison takes the same time for all passwords of the same
-     * length.
-     */
-    public boolean matches(String key, String password) {
-        return HashedKey.isHashed(key)
-                ? matchesHash(key, password)
-                : MessageDigest.isEqual(key.getBytes(UTF_8), password.getBytes(UTF_8));
+    /** Returns the stored key that the password matches. */
+    public Optional<String> matchingKey(List<String> keys, String password) {
+        for (var stored : keys) {
+            if (verdict(stored, password) == Verdict.RIGHT) {
+                return Optional.of(stored);
+            }
+        }
+        for (var stored : keys) {
+            var verdict = verdict(stored, password);
+            if (verdict == Verdict.RIGHT || (verdict == Verdict.UNKNOWN && hash(stored, password))) {
+                return Optional.of(stored);
+            }
+        }
+        return Optional.empty();
     }
 
-    private boolean matchesHash(String key, String password) {
-        var digest = digest(password);
-        var known = proved.get(key);
-        if (known != null && MessageDigest.isEqual(known, digest)) {
+    /** Returns whether {@link #matchingKey} would have to hash the password. */
+    public boolean needsHashing(List<String> keys, String password) {
+        var verdicts = keys.stream().map(stored -> verdict(stored, password)).toList();
+        return verdicts.contains(Verdict.UNKNOWN) && !verdicts.contains(Verdict.RIGHT);
+    }
+
+    private Verdict verdict(String stored, String password) {
+        var known = proved.get(stored);
+        if (known != null) {
+            return MessageDigest.isEqual(known, digest(password)) ? Verdict.RIGHT : Verdict.WRONG;
+        }
+        if (StoredKeys.isPlaintext(stored)) {
+            return StoredKeys.matches(stored, password) ? Verdict.RIGHT : Verdict.WRONG;
+        }
+        return wrong.contains(new WrongPassword(stored, digest(password))) ? Verdict.WRONG : Verdict.UNKNOWN;
+    }
+
+    private boolean hash(String stored, String password) {
+        if (StoredKeys.matches(stored, password)) {
+            if (proved.size() >= PROVED_MAX) {
+                proved.clear();
+            }
+            proved.put(stored, digest(password));
             return true;
         }
-        if (!HashedKey.of(key).filter(hash -> hash.matches(password)).isPresent()) {
-            return false;
+        if (wrong.size() >= WRONG_MAX) {
+            wrong.clear();
         }
-        if (proved.size() >= PROVED_MAX) {
-            proved.clear();
-        }
-        proved.put(key, digest);
-        return true;
+        wrong.add(new WrongPassword(stored, digest(password)));
+        return false;
     }
 
     private byte[] digest(String password) {
         try {
-            var mac = Mac.getInstance(processKey.getAlgorithm());
-            mac.init(processKey);
-            return mac.doFinal(password.getBytes(UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime does not support HmacSHA256", e);
+            var sha256 = MessageDigest.getInstance("SHA-256");
+            sha256.update(processSalt);
+            return sha256.digest(password.getBytes(UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime does not support SHA-256", e);
         }
     }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * text. Only its owner may read it.
  */
 public record DurableFile(Path path) implements DurableText {
-    private static final long BYTES_MAX = 1 << 20;
+    private static final long BYTES_MAX = 8 << 20;
 
     public DurableFile {
         path = path.toAbsolutePath();

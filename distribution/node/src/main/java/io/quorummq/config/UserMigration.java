@@ -7,7 +7,7 @@ import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
-import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.PropertiesFile;
 import io.quorummq.core.file.PropertiesFile.Entry;
@@ -180,11 +180,7 @@ public final class UserMigration {
     }
 
     private static boolean accepts(Credential credential, String password) {
-        return credential.keys().stream()
-                .anyMatch(key -> key.equals(password)
-                        || HashedKey.of(key)
-                                .filter(hash -> hash.matches(password))
-                                .isPresent());
+        return StoredKeys.contain(credential.keys(), password);
     }
 
     private static String names(Collection<String> names) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.StoredKeys;
 import java.util.Objects;
 import javax.security.auth.Subject;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class ClientLogin {
 
     /** Returns whether the current version of the credential still has this login's key and all of its former roles. */
     boolean isStillValidFor(Credential now) {
-        return now.keys().contains(key) && now.allowsAllOf(credential);
+        return isKeyOf(now) && now.allowsAllOf(credential);
     }
 
     void setKey(String otherKey) {
@@ -78,7 +79,20 @@ final class ClientLogin {
     boolean isRepeated(Credential now, @Nullable String given) {
         return credential.secretId().equals(now.secretId())
                 && Objects.equals(password, given)
-                && now.keys().contains(key);
+                && isKeyOf(now);
+    }
+
+    /** A connection stays open when an upgrade replaces its key with the key's verifier. */
+    private boolean isKeyOf(Credential now) {
+        var own = key;
+        if (now.keys().contains(own)) {
+            return true;
+        }
+        var verifier = now.keys().stream()
+                .filter(stored -> StoredKeys.isPlaintext(own) && StoredKeys.matches(stored, own))
+                .findFirst();
+        verifier.ifPresent(this::setKey);
+        return verifier.isPresent();
     }
 
     boolean isByScram() {

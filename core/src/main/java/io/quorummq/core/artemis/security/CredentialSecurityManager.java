@@ -65,6 +65,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     private final RejectionLog refusals;
     private final RejectionLog denials;
     private final FailedLoginPacer pacer = new FailedLoginPacer(System::nanoTime);
+    private final GuessLimiter guesses = new GuessLimiter(System::nanoTime);
 
     /**
      * Creates the manager. The random source salts the SCRAM secrets, and the clock is used to rate-limit log lines
@@ -137,10 +138,25 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         if (password == null) {
             return rejectLogin(user, connection, "no password was given");
         }
-        var key = keyOf(credential, password);
-        return key == null
-                ? rejectLogin(user, connection, "wrong password")
-                : subjectOf(ClientLogin.byPassword(credential, key, password, addressOf(connection)));
+        return authenticateByPassword(credential, password, connection);
+    }
+
+    private @Nullable Subject authenticateByPassword(
+            Credential credential, String password, @Nullable RemotingConnection connection) {
+        var user = credential.secretId();
+        var address = addressOf(connection);
+        var isHashed = passwords.needsHashing(credential.keys(), password);
+        if (isHashed && !guesses.allows(user, address) && connection != null) {
+            return rejectUntilReconnect(user, connection, "its host has sent too many wrong passwords");
+        }
+        var key = passwords.matchingKey(credential.keys(), password);
+        if (key.isPresent()) {
+            return subjectOf(ClientLogin.byPassword(credential, key.get(), password, address));
+        }
+        if (isHashed) {
+            guesses.failed(user, address);
+        }
+        return rejectLogin(user, connection, "wrong password");
     }
 
     private @Nullable Subject authenticateExternal(
@@ -486,16 +502,6 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
 
     private static boolean isInternal(@Nullable String password, @Nullable RemotingConnection connection) {
         return password == null && connection != null && connection.getTransportConnection() instanceof InVMConnection;
-    }
-
-    /** Returns the credential's key that matches the password, or null if none does. */
-    private @Nullable String keyOf(Credential credential, String password) {
-        for (var key : credential.keys()) {
-            if (passwords.matches(key, password)) {
-                return key;
-            }
-        }
-        return null;
     }
 
     static Subject subjectOf(ClientLogin login) {

@@ -6,7 +6,7 @@ import org.apache.activemq.artemis.spi.core.security.scram.UserData;
 /**
  * The server-side secret for one user's SCRAM exchange.
  *
- * @param key the credential key from which the secret was derived
+ * @param key the stored key that the secret stands for
  * @param data the salt, iteration count and keys used in the exchange
  */
 record ScramSecret(String key, UserData data) {

@@ -4,23 +4,24 @@ package io.quorummq.core.artemis.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.KeyVerifier;
+import io.quorummq.core.credential.StoredKeys;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.activemq.artemis.spi.core.security.scram.SCRAM;
-import org.apache.activemq.artemis.spi.core.security.scram.ScramException;
-import org.apache.activemq.artemis.spi.core.security.scram.ScramUtils;
 import org.apache.activemq.artemis.spi.core.security.scram.UserData;
 
 /**
- * Caches the server-side SCRAM-SHA-256 secrets of each credential, which are derived from the stored key at the first
- * login.
+ * Provides the server-side SCRAM-SHA-256 secrets of each credential: its stored verifiers, or those derived from its
+ * plaintext keys at the first login.
  *
  * <p>Derivation deliberately takes milliseconds, so the result is cached for as long as the credential is unchanged.
  * Salts are stable for the life of the process. An unknown user also gets a salt, along with data that matches no
@@ -28,13 +29,14 @@ import org.apache.activemq.artemis.spi.core.security.scram.UserData;
  * cannot keep the server busy.
  */
 final class ScramSecrets {
-    private static final int ITERATIONS = 4096;
     private static final int KEY_BYTES = 32;
 
     private final Credentials credentials;
     private final byte[] processKey = new byte[KEY_BYTES];
-    private final ConcurrentMap<String, List<ScramSecret>> derived = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Derived> derived = new ConcurrentHashMap<>();
     private volatile int sizeAfterSweep;
+
+    private record Derived(List<String> keys, List<ScramSecret> secrets) {}
 
     ScramSecrets(Credentials credentials, SecureRandom random) {
         this.credentials = credentials;
@@ -60,39 +62,37 @@ final class ScramSecrets {
             derived.keySet().removeIf(id -> credentials.find(id).isEmpty());
             sizeAfterSweep = derived.size();
         }
-        var keys = credential.get().plaintextKeys();
-        return derived.compute(
-                user,
-                (id, known) -> known != null
-                                && known.stream().map(ScramSecret::key).toList().equals(keys)
-                        ? known
-                        : keys.stream()
-                                .map(key -> new ScramSecret(key, derive(user, key)))
-                                .toList());
+        var keys = credential.get().keys();
+        return derived.compute(user, (id, known) -> known != null && known.keys().equals(keys) ? known : derive(user, keys))
+                .secrets();
     }
 
-    private UserData derive(String user, String key) {
-        try {
-            var data = ScramUtils.byteArrayToStringData(ScramUtils.newPassword(
-                    key,
-                    pseudoRandom("salt", user),
-                    ITERATIONS,
-                    MessageDigest.getInstance(SCRAM.SHA256.getDigest()),
-                    Mac.getInstance(SCRAM.SHA256.getHmac())));
-            return new UserData(data.salt, data.iterations, data.serverKey, data.storedKey);
-        } catch (GeneralSecurityException | ScramException e) {
-            throw new IllegalStateException("cannot derive the SCRAM data of user " + user, e);
+    private Derived derive(String user, List<String> keys) {
+        var salt = StoredKeys.saltOf(keys).orElseGet(() -> saltOf(user));
+        var secrets = new ArrayList<ScramSecret>();
+        for (var key : keys) {
+            var verifier = StoredKeys.isPlaintext(key) ? Optional.of(KeyVerifier.derive(key, salt)) : KeyVerifier.of(key);
+            verifier.filter(one -> one.salt().equals(salt)).ifPresent(one -> secrets.add(new ScramSecret(key, dataOf(one))));
         }
+        return new Derived(keys, List.copyOf(secrets));
     }
 
     /** Returns decoy SCRAM data that matches no key. */
     UserData decoyFor(String user) {
         var base64 = Base64.getEncoder();
-        return new UserData(
-                base64.encodeToString(pseudoRandom("salt", user)),
-                ITERATIONS,
-                base64.encodeToString(pseudoRandom("server key", user)),
-                base64.encodeToString(pseudoRandom("stored key", user)));
+        return dataOf(new KeyVerifier(
+                saltOf(user),
+                base64.encodeToString(pseudoRandom("stored key", user)),
+                base64.encodeToString(pseudoRandom("server key", user))));
+    }
+
+    private static UserData dataOf(KeyVerifier verifier) {
+        var salt = verifier.salt();
+        return new UserData(salt.value(), salt.iterations(), verifier.serverKey(), verifier.storedKey());
+    }
+
+    private KeyVerifier.Salt saltOf(String user) {
+        return KeyVerifier.Salt.of(pseudoRandom("salt", user));
     }
 
     private byte[] pseudoRandom(String purpose, String user) {

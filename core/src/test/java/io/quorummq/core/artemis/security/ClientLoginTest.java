@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.StoredKeys;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -236,6 +239,32 @@ final class ClientLoginTest {
             credentials.put("AKIDknown", both.withoutOlderKey());
             assertRejected(() -> connect(client, "AKIDknown", "the-right-key"));
             connect(client, "AKIDknown", "a-new-key");
+            assertThatThrownBy(() -> producer.send(session.createTextMessage("too late")))
+                    .isInstanceOf(JMSException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void verifiersAcceptBothKeysButNotThemselvesAndKeepOpenConnections(JmsClient client) throws JMSException {
+        var plain = new Credential("shop", "the-right-key").withRoles(List.of(Credential.ADMINISTRATOR));
+        credentials.put("shop", plain);
+        try (var connection = client.factory(broker.port()).createConnection("shop", "the-right-key");
+                var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
+            var producer = session.createProducer(session.createQueue("q"));
+            var random = new SecureRandom();
+            var both = StoredKeys.withVerifiers(StoredKeys.withVerifiers(plain, random).withKey("a-new-key"), random);
+            assertThat(both.plaintextKeys()).isEmpty();
+
+            credentials.put("shop", both);
+            producer.send(session.createTextMessage("by the key that is now a verifier"));
+            connect(client, "shop", "a-new-key");
+            connect(client, "shop", "the-right-key");
+            assertRejected(() -> connect(client, "shop", "another-key"));
+            assertRejected(() -> connect(client, "shop", both.secretKey()));
+
+            credentials.put("shop", both.withoutOlderKey());
+            assertRejected(() -> connect(client, "shop", "the-right-key"));
             assertThatThrownBy(() -> producer.send(session.createTextMessage("too late")))
                     .isInstanceOf(JMSException.class);
         }

@@ -167,9 +167,7 @@ public final class ConsoleAuthenticator {
         if (isThrottled && (keys.isEmpty() || !throttle.allowsExisting(address, user))) {
             throw tooManyAttempts(user, address);
         }
-        var key = keys.stream()
-                .filter(stored -> passwords.matches(stored, password))
-                .findFirst();
+        var key = passwords.matchingKey(keys, password);
         if (key.isEmpty() && isThrottled) {
             throw tooManyAttempts(user, address);
         }

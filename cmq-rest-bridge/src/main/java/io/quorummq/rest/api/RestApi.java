@@ -3,6 +3,7 @@ package io.quorummq.rest.api;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.credential.CommandKey;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Reply;
@@ -72,6 +73,11 @@ public final class RestApi {
         this.bodyBytesMax = settings.maxRequestBytes();
         this.credentials = credentials;
         this.allowsConfiguration = settings.restAllowsConfiguration();
+    }
+
+    /** Accepts the key of this node's commands as the password of any built-in user. */
+    public void accept(CommandKey key) {
+        authenticator.accept(key);
     }
 
     /** Enables the resources for users, the status and the configuration. */

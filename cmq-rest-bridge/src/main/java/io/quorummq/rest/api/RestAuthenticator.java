@@ -2,6 +2,7 @@
 package io.quorummq.rest.api;
 
 import io.quorummq.core.TrialMode;
+import io.quorummq.core.credential.CommandKey;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.LoginRequest;
@@ -23,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpFields;
+import org.jspecify.annotations.Nullable;
 
 /** Authenticates the requests of the REST API with a built-in credential or an external login. */
 final class RestAuthenticator {
@@ -39,6 +41,7 @@ final class RestAuthenticator {
 
     private final RejectionLog rejections;
     private final Function<Duration, Executor> delays;
+    private volatile @Nullable CommandKey commandKey;
 
     RestAuthenticator(
             Credentials credentials,
@@ -53,6 +56,10 @@ final class RestAuthenticator {
         this.failedLogins = new LoginThrottle(clock);
         this.failedExternalLogins = new LoginThrottle(clock);
         this.rejections = new RejectionLog("REST API login", clock);
+    }
+
+    void accept(CommandKey key) {
+        commandKey = key;
     }
 
     /**
@@ -100,7 +107,8 @@ final class RestAuthenticator {
     /** The error does not reveal whether the user exists; the log does. */
     private String verify(String user, String password, InetAddress client) {
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
-        if (passwords.matchingKey(keys, password).isPresent()) {
+        var isCommand = !keys.isEmpty() && commandKey != null && commandKey.matches(password);
+        if (isCommand || passwords.matchingKey(keys, password).isPresent()) {
             failedLogins.succeeded(client, user, password);
             return user;
         }

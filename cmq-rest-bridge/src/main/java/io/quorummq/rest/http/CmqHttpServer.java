@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
+import io.quorummq.core.credential.CommandKey;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tls.TlsReloader;
 import io.quorummq.rest.api.Administration;
@@ -153,6 +154,11 @@ public final class CmqHttpServer implements AutoCloseable {
     /** Lets the REST API manage the users and the configuration of a cluster, and report its status. */
     public void administer(Administration cluster) {
         rest.administer(cluster);
+    }
+
+    /** Accepts the key of this node's commands as the password of any built-in user. */
+    public void accept(CommandKey key) {
+        rest.accept(key);
     }
 
     /** Makes route queries return the other nodes of the cluster too. */

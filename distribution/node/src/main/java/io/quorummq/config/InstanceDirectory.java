@@ -40,6 +40,11 @@ public record InstanceDirectory(Path directory) {
         return etc().resolve("command-user");
     }
 
+    /** Returns the file with the {@link io.quorummq.core.credential.CommandKey}, which the node creates. */
+    public Path commandKey() {
+        return data().resolve("command-key");
+    }
+
     /** Returns the path of the file that identifies the node's cluster and lists the endpoints of its nodes. */
     public Path cluster() {
         return etc().resolve("cluster.properties");

@@ -11,6 +11,8 @@ import io.quorummq.control.shard.Shard;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.credential.CommandKey;
+import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.tenant.TenantDirectory;
 import io.quorummq.core.tenant.Tenants;
@@ -61,6 +63,7 @@ final class CmqService implements NodeService {
         server = new CmqHttpServer(settings, requests, metadata.credentials(), node.wall());
         endpoints = new CmqEndpointDirectory(node.address(), first::otherAddresses, node.peers());
         server.routeTo(endpoints);
+        server.accept(CommandKey.readOrCreate(new DurableFile(node.home().commandKey()), node.random()));
         server.administer(new RestAdministration(
                 node.cluster().self(), first.commands()::execute, metadata.applied()::hasPermissions));
     }

@@ -7,6 +7,7 @@ import io.quorummq.cli.output.Terminal;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.node.Node;
 import io.quorummq.rest.api.RestApi;
@@ -89,9 +90,9 @@ final class StartupBanner {
     }
 
     private String keyOf(Credential credential, @Nullable Credential made) {
-        if (terminal.isPresent() && credential.equals(made)) {
-            return credential.secretKey();
+        if (terminal.isPresent() && made != null && made.secretId().equals(credential.secretId())) {
+            return made.secretKey();
         }
-        return "in " + home.credentials();
+        return StoredKeys.isPlaintext(credential.secretKey()) ? "in " + home.credentials() : "stored only as a hash";
     }
 }

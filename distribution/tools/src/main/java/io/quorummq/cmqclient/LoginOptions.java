@@ -6,16 +6,22 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
 import io.quorummq.config.ShellQuoter;
+import io.quorummq.core.credential.CommandKey;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.credential.StoredKeys;
+import io.quorummq.core.file.DurableFile;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -109,28 +115,29 @@ public final class LoginOptions {
      * how to provide one.
      */
     public Credential required() {
-        return find().orElseThrow(() -> new CredentialException("no credential found: set " + ID + " and " + KEY
-                + ", or specify the node's instance directory with --home DIR"));
+        return find().orElseThrow(LoginOptions::noCredential);
     }
 
-    /** Works like {@link #required}, but for the commands that need no credential that can sign requests. */
+    /**
+     * Works like {@link #required}, but for the commands that need no credential that can sign requests. If the user's key
+     * is stored only as a hash, the password is the node's {@link CommandKey}.
+     */
     public ClientLogin login() {
-        if (home == null && environment.containsKey(ID) && !Credential.canSign(variable(ID))) {
-            return new ClientLogin(variable(ID), variable(KEY));
+        if (isFromEnvironment()) {
+            var user = variable(ID);
+            return Credential.canSign(user) ? ClientLogin.of(required()) : new ClientLogin(user, variable(KEY));
         }
-        var signing = required();
-        var named = chosenHome().commandUser();
-        if (isFromEnvironment() || !Files.exists(named)) {
-            return ClientLogin.of(signing);
+        if (!hasHome()) {
+            throw noCredential();
         }
-        var user = nameIn(named);
-        var usable = usableCredentials(chosenHome().directory());
-        return ClientLogin.of(Stream.concat(
-                        usable.stream()
-                                .filter(credential -> credential.secretId().equals(user)),
-                        usable.stream().filter(Credential::hasFullAccess))
-                .findFirst()
-                .orElse(signing));
+        var chosen = chosenHome();
+        var user = commandUserOf(chosen);
+        if (hasReadableKey(user)) {
+            return ClientLogin.of(user);
+        }
+        return CommandKey.read(new DurableFile(chosen.commandKey()))
+                .map(key -> new ClientLogin(user.secretId(), key.value()))
+                .orElseGet(() -> ClientLogin.of(withReadableKey(chosen)));
     }
 
     /**
@@ -141,9 +148,16 @@ public final class LoginOptions {
         if (isFromEnvironment()) {
             return Optional.of(new Credential(variable(ID), variable(KEY)));
         }
-        return home != null || Files.exists(chosenHome().credentials())
-                ? Optional.of(preferablySigning(chosenHome().directory()))
-                : Optional.empty();
+        return hasHome() ? Optional.of(withReadableKey(chosenHome())) : Optional.empty();
+    }
+
+    private static CredentialException noCredential() {
+        return new CredentialException("no credential found: set " + ID + " and " + KEY
+                + ", or specify the node's instance directory with --home DIR");
+    }
+
+    private boolean hasHome() {
+        return home != null || Files.exists(chosenHome().credentials());
     }
 
     private boolean isFromEnvironment() {
@@ -159,25 +173,43 @@ public final class LoginOptions {
         return value.strip();
     }
 
-    private static Credential preferablySigning(Path home) {
-        var usable = usableCredentials(home);
-        return Stream.concat(usable.stream().filter(Credential::canSign), usable.stream())
+    private static Credential commandUserOf(InstanceDirectory home) {
+        var all = credentialsOf(home);
+        var preferred = new ArrayList<Predicate<Credential>>();
+        if (Files.exists(home.commandUser())) {
+            var named = nameIn(home.commandUser());
+            preferred.add(user -> user.secretId().equals(named));
+            preferred.add(Credential::hasFullAccess);
+        }
+        preferred.add(user -> user.canSign() && hasReadableKey(user));
+        preferred.add(user -> !HashedKey.isHashed(user.secretKey()));
+        return Stream.concat(preferred.stream().flatMap(rule -> all.stream().filter(rule)), all.stream())
                 .findFirst()
-                .orElseThrow(() -> new CredentialException(
-                        "credential file " + InstanceDirectory.at(home).credentials()
-                                + " has no credential with a readable key; set " + ID + " and " + KEY));
+                .orElseThrow(() -> noReadableKey(home));
     }
 
-    private static List<Credential> usableCredentials(Path home) {
-        var file = InstanceDirectory.at(home).credentials();
-        if (!Files.exists(file)) {
-            throw new CredentialException(
-                    "no instance directory at " + InstanceDirectory.at(home).directory()
-                            + ": specify one with --home or " + HOME + ", or create one with 'quorummq create'");
+    private static Credential withReadableKey(InstanceDirectory home) {
+        var usable = credentialsOf(home).stream().filter(LoginOptions::hasReadableKey).toList();
+        return Stream.concat(usable.stream().filter(Credential::canSign), usable.stream())
+                .findFirst()
+                .orElseThrow(() -> noReadableKey(home));
+    }
+
+    private static CredentialException noReadableKey(InstanceDirectory home) {
+        return new CredentialException("credential file " + home.credentials()
+                + " has no credential with a readable key; set " + ID + " and " + KEY);
+    }
+
+    private static boolean hasReadableKey(Credential credential) {
+        return StoredKeys.isPlaintext(credential.secretKey());
+    }
+
+    private static List<Credential> credentialsOf(InstanceDirectory home) {
+        if (!Files.exists(home.credentials())) {
+            throw new CredentialException("no instance directory at " + home.directory()
+                    + ": specify one with --home or " + HOME + ", or create one with 'quorummq create'");
         }
-        return CredentialFile.open(file, System::nanoTime).list().stream()
-                .filter(credential -> credential.plaintextKeys().contains(credential.secretKey()))
-                .toList();
+        return CredentialFile.open(home.credentials(), System::nanoTime).list();
     }
 
     private static String nameIn(Path file) {

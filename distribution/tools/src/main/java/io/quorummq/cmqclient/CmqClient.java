@@ -2,6 +2,7 @@
 package io.quorummq.cmqclient;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.HttpSignature;
 import io.quorummq.core.tenant.TenantName;
 import java.net.URI;
 import java.time.Duration;
@@ -45,7 +46,10 @@ public final class CmqClient implements AutoCloseable {
     private final CmqClientEndpoint endpoint;
     private final Duration timeout;
     private final SignedFormBuilder form;
-    private final CmqClientTransport transport;
+    private volatile CmqClientTransport transport;
+
+    /** The password to send if the node cannot verify signatures with this user's key. */
+    private volatile @Nullable ClientLogin fallback;
 
     /**
      * Creates and starts a client, which must be stopped with {@link #close}. No connection is opened before the first
@@ -83,7 +87,10 @@ public final class CmqClient implements AutoCloseable {
         var to = CmqClientEndpoint.of(endpoint);
         var signer = login.canSign() ? new Credential(login.user(), login.password()) : null;
         var form = new SignedFormBuilder(to, signer, true, clock, random.nextInt(1 << 30));
-        return new CmqClient(to, form, signer == null ? login : null);
+        var client = new CmqClient(to, form, signer == null ? login : null);
+        // Without TLS, anyone on the network could forge the response that asks for the key.
+        client.fallback = signer == null || ClientLogin.isExposedAt(endpoint) ? null : login;
+        return client;
     }
 
     /** Creates a queue with the given attributes, keyed by their CMQ names, and returns its ID. */
@@ -246,7 +253,19 @@ public final class CmqClient implements AutoCloseable {
     private CompletableFuture<CmqReply> exchange(String action, Map<String, String> parameters, Duration wait) {
         var call = new CmqClientCall(action, endpoint.uri(), form.of(action, parameters), timeout.plus(wait));
         transport.post(call);
-        return call.reply();
+        var password = fallback;
+        if (password == null) {
+            return call.reply();
+        }
+        return call.reply().thenCompose(reply -> {
+            if (!reply.message().endsWith("(" + HttpSignature.KEY_IS_HASHED + ")")) {
+                return call.reply();
+            }
+            fallback = null;
+            form.stopSigning();
+            transport = new BlockingTransport(endpoint, password, timeout);
+            return exchange(action, parameters, wait);
+        });
     }
 
     private static <T> CompletableFuture<T> mapOrDefault(

@@ -22,7 +22,7 @@ final class SignedFormBuilder {
     private static final String METHOD = SignatureMethod.HMAC_SHA256.parameterValue();
 
     private final CmqClientEndpoint endpoint;
-    private final @Nullable Credential credential;
+    private volatile @Nullable Credential credential;
     private final boolean isNative;
     private final HttpSignature signature = new HttpSignature();
     private final InstantSource clock;
@@ -52,6 +52,11 @@ final class SignedFormBuilder {
         tenant = other;
     }
 
+    /** Leaves the authentication of later calls to the transport. */
+    void stopSigning() {
+        credential = null;
+    }
+
     /** Returns the body of the POST request. */
     byte[] of(String action, Map<String, String> parameters) {
         var all = new HashMap<>(parameters);
@@ -62,15 +67,16 @@ final class SignedFormBuilder {
         if (tenant != null) {
             all.putIfAbsent("tenant", tenant);
         }
-        if (credential == null) {
+        var signer = credential;
+        if (signer == null) {
             return encoded(all);
         }
         all.put("Nonce", Integer.toString(nonce.incrementAndGet() & Integer.MAX_VALUE));
-        all.put("SecretId", credential.secretId());
+        all.put("SecretId", signer.secretId());
         all.put("SignatureMethod", METHOD);
         all.put("Timestamp", Long.toString(clock.instant().getEpochSecond()));
         var request = new SignedRequest("POST", endpoint.host(), all);
-        all.put("Signature", signature.sign(credential, request, endpoint.path()));
+        all.put("Signature", signature.sign(signer, request, endpoint.path()));
         return encoded(all);
     }
 

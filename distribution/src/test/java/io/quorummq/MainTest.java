@@ -95,6 +95,7 @@ final class MainTest {
         receive q --follow --output f | --follow cannot be combined with --output
         queue lst             | 'quorummq queue' has no command lst (did you mean list?); allowed:
         queue list --jsn      | 'quorummq queue list' has no option --jsn (did you mean --json?)
+        queue list --jsn=key  | 'quorummq queue list' has no option --jsn (did you mean --json?)
         send q hello world    | 'quorummq send' got the unexpected argument 'world'; a value that contains spaces must be quoted
         help queue sett       | 'quorummq queue' has no command sett (did you mean set?); allowed:
         queue set q maxMsgSize | maxMsgSize has no value; expected: maxMsgSize=VALUE

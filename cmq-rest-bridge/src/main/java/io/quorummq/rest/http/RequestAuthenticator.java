@@ -63,10 +63,10 @@ final class RequestAuthenticator {
                 : List.of(request.path(), DOCUMENTED_PATH);
         var signed = new SignedRequest(request.method(), request.host(), params.all());
         if (!signatures.verify(credential, signed, paths)) {
-        if (credential.plaintextKeys().isEmpty()) {
-            rejections.add(secretId, remoteAddressOf(request), () -> HttpSignature.KEY_IS_HASHED);
-            throw CmqError.AUTHENTICATION_FAILED.explained(HttpSignature.KEY_IS_HASHED);
-        }
+            if (credential.plaintextKeys().isEmpty()) {
+                rejections.add(secretId, remoteAddressOf(request), () -> HttpSignature.KEY_IS_HASHED);
+                throw CmqError.AUTHENTICATION_FAILED.explained(HttpSignature.KEY_IS_HASHED);
+            }
             rejections.add(
                     secretId,
                     remoteAddressOf(request),

@@ -22,8 +22,8 @@ import javax.crypto.spec.SecretKeySpec;
 public record KeyVerifier(Salt salt, String storedKey, String serverKey) {
     private static final String PREFIX = "SCRAM-SHA-256$";
     private static final String HASH = "([A-Za-z0-9+/]{43}=)";
-    private static final Pattern FORM = Pattern.compile(
-            Pattern.quote(PREFIX) + "([1-9]\\d{3,4}):([A-Za-z0-9+/]{22}==)\\$" + HASH + ":" + HASH);
+    private static final Pattern FORM =
+            Pattern.compile(Pattern.quote(PREFIX) + "([1-9]\\d{3,4}):([A-Za-z0-9+/]{22}==)\\$" + HASH + ":" + HASH);
     private static final String HMAC = "HmacSHA256";
     private static final int HASH_BITS = 256;
 

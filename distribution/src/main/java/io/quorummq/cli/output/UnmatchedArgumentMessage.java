@@ -20,7 +20,8 @@ final class UnmatchedArgumentMessage {
         var name = command.getCommandSpec().qualifiedName();
         var word = wrong.getUnmatched().get(0);
         if (wrong.isUnknownOption()) {
-            return "'" + name + "' has no option " + word + suggestion(wrong);
+            // The value may be a key, as in a misspelled --secret-key=KEY.
+            return "'" + name + "' has no option " + word.split("=", 2)[0] + suggestion(wrong);
         }
         if (!command.getSubcommands().isEmpty()) {
             var advice =

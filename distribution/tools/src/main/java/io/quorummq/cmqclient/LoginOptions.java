@@ -189,7 +189,9 @@ public final class LoginOptions {
     }
 
     private static Credential withReadableKey(InstanceDirectory home) {
-        var usable = credentialsOf(home).stream().filter(LoginOptions::hasReadableKey).toList();
+        var usable = credentialsOf(home).stream()
+                .filter(LoginOptions::hasReadableKey)
+                .toList();
         return Stream.concat(usable.stream().filter(Credential::canSign), usable.stream())
                 .findFirst()
                 .orElseThrow(() -> noReadableKey(home));

@@ -9,8 +9,10 @@ import java.util.regex.Pattern;
 final class SecretMask {
     static final String MASK = "********";
 
-    private static final Pattern SECRET_NAME = Pattern.compile("(?i)password|secret|token|credential|api.?key");
+    private static final Pattern SECRET_NAME =
+            Pattern.compile("(?i)password|passphrase|secret|token|credential|authorization|api.?key");
     private static final Pattern URL_PASSWORD = Pattern.compile("(?i)(password=)([^;&\\s]+)");
+    private static final Pattern USER_PASSWORD = Pattern.compile("(://[^/:@\\s]*:)([^/\\s]+)(?=@)");
     /** A placeholder without a default value reveals nothing. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^:}]*\\}");
 
@@ -19,14 +21,8 @@ final class SecretMask {
     /** Returns a copy with the same structure, in which secret values are replaced by {@link #MASK}. */
     static XmlElement applyTo(XmlElement element) {
         var attributes = new LinkedHashMap<>(element.attributes());
-        if (isSecret(element.attribute("key"))) {
-            attributes.computeIfPresent("value", (key, value) -> hide(value));
-        }
-        var text = isSecret(element.name())
-                ? hide(element.text())
-                : URL_PASSWORD
-                        .matcher(element.text())
-                        .replaceAll(found -> Matcher.quoteReplacement(found.group(1) + hide(found.group(2))));
+        attributes.computeIfPresent("value", (key, value) -> hideIn(element.attribute("key"), value));
+        var text = hideIn(element.name(), element.text());
         return new XmlElement(
                 element.namespace(),
                 element.name(),
@@ -36,8 +32,13 @@ final class SecretMask {
                 element.location());
     }
 
-    private static boolean isSecret(String name) {
-        return SECRET_NAME.matcher(name).find();
+    private static String hideIn(String name, String value) {
+        return SECRET_NAME.matcher(name).find() ? hide(value) : hideAll(USER_PASSWORD, hideAll(URL_PASSWORD, value));
+    }
+
+    private static String hideAll(Pattern secret, String text) {
+        return secret.matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(found.group(1) + hide(found.group(2))));
     }
 
     private static String hide(String value) {

@@ -77,9 +77,7 @@ final class ClientLogin {
      * SCRAM), and the credential must still have the key.
      */
     boolean isRepeated(Credential now, @Nullable String given) {
-        return credential.secretId().equals(now.secretId())
-                && Objects.equals(password, given)
-                && isKeyOf(now);
+        return credential.secretId().equals(now.secretId()) && Objects.equals(password, given) && isKeyOf(now);
     }
 
     /** A connection stays open when an upgrade replaces its key with the key's verifier. */

@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.apache.activemq.artemis.spi.core.security.scram.SCRAM;
 import org.apache.activemq.artemis.spi.core.security.scram.UserData;
 
 /**
@@ -63,7 +62,8 @@ final class ScramSecrets {
             sizeAfterSweep = derived.size();
         }
         var keys = credential.get().keys();
-        return derived.compute(user, (id, known) -> known != null && known.keys().equals(keys) ? known : derive(user, keys))
+        return derived.compute(
+                        user, (id, known) -> known != null && known.keys().equals(keys) ? known : derive(user, keys))
                 .secrets();
     }
 
@@ -71,8 +71,10 @@ final class ScramSecrets {
         var salt = StoredKeys.saltOf(keys).orElseGet(() -> saltOf(user));
         var secrets = new ArrayList<ScramSecret>();
         for (var key : keys) {
-            var verifier = StoredKeys.isPlaintext(key) ? Optional.of(KeyVerifier.derive(key, salt)) : KeyVerifier.of(key);
-            verifier.filter(one -> one.salt().equals(salt)).ifPresent(one -> secrets.add(new ScramSecret(key, dataOf(one))));
+            var verifier =
+                    StoredKeys.isPlaintext(key) ? Optional.of(KeyVerifier.derive(key, salt)) : KeyVerifier.of(key);
+            verifier.filter(one -> one.salt().equals(salt))
+                    .ifPresent(one -> secrets.add(new ScramSecret(key, dataOf(one))));
         }
         return new Derived(keys, List.copyOf(secrets));
     }

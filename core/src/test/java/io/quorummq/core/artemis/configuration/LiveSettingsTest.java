@@ -183,6 +183,19 @@ final class LiveSettingsTest {
     }
 
     @Test
+    void passwordsInTheUrlsOfPropertiesAreNotShown() throws IOException {
+        var divert = document("""
+                <diverts><divert name="d"><address>a</address><forwarding-address>b</forwarding-address><transformer>
+                  <class-name>Lookup</class-name>
+                  <property key="database" value="jdbc:postgresql://db/shop?password=confidential"/>
+                  <property key="service" value="https://shop:confidential@service:8443/prices"/>
+                  <property key="Authorization" value="Bearer confidential"/>
+                </transformer></divert></diverts>""");
+
+        assertThat(divert.masked().text()).contains("@service:8443/prices").doesNotContain("confidential");
+    }
+
+    @Test
     void changesAreDividedIntoLiveOnesAndThoseThatNeedARestart() throws IOException {
         var before = document(BRIDGE.formatted("first") + attempts("1"));
         var after = document(BRIDGE.formatted("second") + attempts("1") + "<global-max-size>1G</global-max-size>");

@@ -253,7 +253,8 @@ final class ClientLoginTest {
                 var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
             var producer = session.createProducer(session.createQueue("q"));
             var random = new SecureRandom();
-            var both = StoredKeys.withVerifiers(StoredKeys.withVerifiers(plain, random).withKey("a-new-key"), random);
+            var both = StoredKeys.withVerifiers(
+                    StoredKeys.withVerifiers(plain, random).withKey("a-new-key"), random);
             assertThat(both.plaintextKeys()).isEmpty();
 
             credentials.put("shop", both);

@@ -102,7 +102,7 @@ public final class Rehearsal {
         var home = InstanceDirectory.at(Files.createTempDirectory("rehearsal"));
         Files.createDirectories(home.etc());
         Files.createDirectories(home.data());
-        Files.writeString(home.credentials(), "AKIDrehearsal key");
+        Files.writeString(home.credentials(), "AKIDrehearsal key roles=quorummq-admin");
         Files.writeString(home.cluster(), "version=1\ncluster.id=" + cluster + "\nnode.id=n1\nnode.n1=" + peer);
         Files.writeString(home.cmqEndpoint(), "http://" + HOST + ":" + cmqPort);
         return home;

@@ -32,10 +32,10 @@ function roleFields(roles) {
     <${Field} label="May consume from" name="consume" initial=${addresses(CONSUME).join(", ")}
       hint="For example billing.#, where # stands for any number of words and * for one." />
     <${Field} label="Roles" name="roles" initial=${others.join(", ")}
-      hint="Comma-separated role names from broker.xml. quorummq-admin has all permissions and manages users." />`;
+      hint="Comma-separated roles from broker.xml, or quorummq-viewer, quorummq-full-access or quorummq-admin." />`;
 }
 
-function askToAdd(hasPermissions) {
+function askToAdd() {
   openDialog({
     title: "New user",
     submit: "Add",
@@ -43,7 +43,7 @@ function askToAdd(hasPermissions) {
       <${Field} label="Name" name="user" placeholder="generated if empty"
         hint="Only CMQ SDKs need a name that begins with AKID." />
       ${roleFields([])}
-      <p>If all three are empty, the user has ${hasPermissions ? "no permissions" : "full access"}.</p>`,
+      <p>Fill in at least one of the three. The user may do nothing else.</p>`,
     perform: async (values) => {
       const { user, key } = await call("AddUser", { user: values.user, roles: rolesIn(values) });
       const facts = { User: html`<code>${user}</code>`, Key: html`<code>${key}</code>` };
@@ -116,13 +116,10 @@ export function Users({ session, tenant, cluster }) {
     figures("Keys", (row) => row.keys),
     { cell: buttons, look: "buttons" },
   ];
-  const about =
-    data?.hasPermissions === false
-      ? "broker.xml has no <security-settings>, so a user has full access unless it is restricted to some addresses."
-      : "Credentials are valid for all protocols. broker.xml defines the permissions of each role.";
+  const about = "Credentials are valid for all protocols. A user may do only what its roles grant.";
   return html`
     <${Heading} title="Users" about=${about}>
-      ${data && html`<button class="primary" onClick=${() => askToAdd(data.hasPermissions)}>New user…</button>`}
+      ${data && html`<button class="primary" onClick=${askToAdd}>New user…</button>`}
     <//>
     <${List} query=${{ data: data && pageOf(data, tenant), error }} list="userList" columns=${columns}
       keyOf=${(row) => row.user} />`;

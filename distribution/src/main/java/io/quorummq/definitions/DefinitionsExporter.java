@@ -153,8 +153,6 @@ public final class DefinitionsExporter {
     private void addUser(User user) {
         var members = new HashMap<String, @Nullable Object>();
         members.put("secretId", user.secretId());
-        // A user who was never assigned roles gets no roles member in the file, so that an import does not permanently
-        // grant all permissions.
         members.put("roles", user.roles());
         user.near().ifPresent(near -> members.put("near", near));
         if (hasSecrets) {

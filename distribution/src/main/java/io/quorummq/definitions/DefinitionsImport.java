@@ -33,6 +33,7 @@ public final class DefinitionsImport {
      * @param mayExpire whether to allow attributes that would expire existing messages
      * @param deletes whether to delete what the lists of the file lack
      * @param grantsAdmin whether the role of administrators is meant as such wherever the file has it
+     * @param defaultRoles the roles of the new users for which the file names none
      * @param warnings receives a line for each part of the file that is ignored
      */
     public record Options(
@@ -41,6 +42,7 @@ public final class DefinitionsImport {
             boolean mayExpire,
             boolean deletes,
             boolean grantsAdmin,
+            List<String> defaultRoles,
             Consumer<String> warnings) {}
 
     private DefinitionsImport(CmqClient client, Options options, @Nullable UserAccess users) {

@@ -6,28 +6,26 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A built-in user as a command sees it.
  *
- * @param roles sorted; null if none were ever assigned, which allows everything
+ * @param roles sorted
  * @param keys the newest first; empty if the cluster does not disclose them
  */
 public record User(
         String secretId,
         String tenant,
-        @Nullable List<String> roles,
+        List<String> roles,
         Optional<String> near,
         boolean hasOlderKey,
         List<String> keys) {
 
     public static User of(Credential credential) {
-        var roles = credential.roles();
         return new User(
                 credential.secretId(),
                 credential.tenant().value(),
-                roles == null ? null : List.copyOf(roles),
+                List.copyOf(credential.roles()),
                 credential.near(),
                 credential.olderKey() != null,
                 credential.keys());

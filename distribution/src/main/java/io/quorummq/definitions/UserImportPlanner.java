@@ -2,9 +2,11 @@
 package io.quorummq.definitions;
 
 import io.quorummq.control.protocol.CredentialChange;
+import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
                         user.name(),
                         user.has("secretKey") ? user.text("secretKey") : users.generateKey(),
                         user.has("olderKey") ? user.text("olderKey") : null,
-                        user.has("roles") ? Set.copyOf(user.texts("roles")) : null)
+                        user.has("roles") ? Set.copyOf(user.texts("roles")) : Set.copyOf(options.defaultRoles()))
                 .withTenant(tenant)
                 .withNear(user.text("near"));
         users.claim(user.name(), tenant).ifPresentOrElse(found -> change(user, wanted, found), () -> add(user, wanted));
@@ -39,10 +41,10 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
                     new CredentialChange(null, false, wanted.secretKey()));
         }
         var roles = User.of(wanted).roles();
-        if (roles != null && !roles.equals(found.roles()) && !withholdsRoles(wanted, found)) {
-            Credential.requireAssignable(roles, users.enforcesRoles());
+        if (user.has("roles") && !roles.equals(found.roles()) && !withholdsRoles(wanted, found)) {
+            AddressRole.requireValid(roles);
             if (user.name().equals(options.caller())
-                    && !wanted.isUnlimited()
+                    && !wanted.isAdministrator()
                     && users.registry().isRemote()) {
                 throw new IllegalArgumentException(
                         "these roles would lock you out; import them with another administrator's credential");
@@ -58,7 +60,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
     private boolean withholdsRoles(Credential wanted, @Nullable User found) {
         var isWithheld = !options.grantsAdmin()
                 && Set.of(Credential.ADMINISTRATOR).equals(wanted.roles())
-                && (!users.enforcesRoles() || (found != null && found.roles() == null));
+                && (!users.enforcesRoles() || (found != null && found.roles().equals(List.of(Credential.FULL_ACCESS))));
         if (isWithheld) {
             options.warnings()
                     .accept("user " + wanted.secretId() + " is not given the role " + Credential.ADMINISTRATOR
@@ -75,13 +77,18 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
     }
 
     private void add(Definition user, Credential wanted) {
-        Credential.requireAssignable(wanted.roles(), users.enforcesRoles());
+        if (!user.has("roles") && wanted.roles().isEmpty()) {
+            throw new CredentialException(
+                    "a new user needs a grant: add \"roles\" to it in the file, or name a role for"
+                            + " all such users with --default-role, such as " + Credential.FULL_ACCESS);
+        }
+        AddressRole.requireValid(wanted.roles());
         var older = wanted.olderKey();
         var first = new Credential(
                 user.name(),
                 older == null ? wanted.secretKey() : older,
                 null,
-                withholdsRoles(wanted, null) ? null : wanted.roles(),
+                user.has("roles") && withholdsRoles(wanted, null) ? Set.of(Credential.FULL_ACCESS) : wanted.roles(),
                 wanted.tenant(),
                 wanted.target());
         var generated = users.registry().isRemote()
@@ -90,7 +97,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
         plan.add(
                 ImportPhase.NEW_USERS,
                 "create " + user
-                        + (wanted.roles() == null && users.enforcesRoles() ? " without roles or permissions" : "")
+                        + (user.has("roles") ? "" : " roles=" + wanted.roles())
                         + (user.has("secretKey") ? "" : generated),
                 () -> {
                     users.registry().add(first);

@@ -3,6 +3,7 @@ package io.quorummq.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.admin.console.Console;
 import io.quorummq.cmqclient.CmqClient;
@@ -41,7 +42,7 @@ final class AccessMatrixTest {
     private static final String CONSUMER = "login see consume";
     private static final String OWNER = "login see send consume own";
     private static final String FULL = OWNER + " operate full";
-    private static final String ADMINISTRATOR = FULL + " console-users administer";
+    private static final String ADMINISTRATOR = FULL + " administer";
 
     private static final String LOGINS = """
             <broker-plugins><broker-plugin class-name="io.quorummq.core.artemis.LoginPlugin">
@@ -85,7 +86,7 @@ final class AccessMatrixTest {
         try (var started = start(directory)) {
             var shell = new CliRunner(started);
             shell.out("tenant create acme");
-            var plain = user("plain");
+            var plain = user("plain --role=quorummq-full-access");
             var consumer = user("consumer --consume=orders --consume=news");
 
             expectNoAccess(new Credential("AKIDunknown", KEY));
@@ -95,12 +96,14 @@ final class AccessMatrixTest {
             expect(user("sender --send=#"), SENDER);
             expect(consumer, CONSUMER);
             expect(user("stranger --send=other --consume=billing.#"), NOTHING);
-            expect(user("tenant --tenant=acme").withTenant("acme"), OWNER);
+            expect(user("tenant --tenant=acme --role=quorummq-full-access").withTenant("acme"), OWNER);
             expect(user("tenantAdmin --tenant=acme --role=quorummq-admin").withTenant("acme"), OWNER);
             expect(
                     user("tenantSender --tenant=acme --send=orders --send=acme.news")
                             .withTenant("acme"),
                     SENDER);
+            var shop = user("shop --role=shop");
+            expect(shop, NOTHING);
             expect(new Credential("alice@admins", KEY), ADMINISTRATOR);
             expect(new Credential("bob@senders", KEY), SENDER);
 
@@ -110,9 +113,9 @@ final class AccessMatrixTest {
                     Files.writeString(directory.resolve("live.xml"), settings).toString());
             expect(plain, FULL);
             expect(consumer, CONSUMER);
-            expect(user("shop --role=shop"), SENDER);
+            expect(shop, SENDER);
             expect(user("ops --role=ops"), "login operate");
-            expect(user("late"), NOTHING);
+            expect(user("late --role="), NOTHING);
         }
         assertThat(String.join("\n", mismatches)).isEmpty();
     }
@@ -120,18 +123,45 @@ final class AccessMatrixTest {
     @Test
     void upgradedInstanceWhoseFirstCredentialHasNoRole(@TempDir Path directory) throws Exception {
         try (var started = start(directory)) {
-            EarlierFounding.simulate(started.running());
-            var plain = user("plain");
-            expect(TestNode.CREDENTIAL, ADMINISTRATOR);
-            expect(plain, FULL + " console-users");
+            EarlierFounding.simulate(started.running(), "AKIDplain " + KEY, "AKIDshop " + KEY + " roles=shop");
+            var plain = new Credential("AKIDplain", KEY);
 
+            expect(TestNode.CREDENTIAL, ADMINISTRATOR);
+            expect(plain, FULL);
             assertThat(rest(plain).call("GET /users").body())
                     .contains("quorummq credential set AKIDplain --role quorummq-admin");
-            assertThat(rest(TestNode.CREDENTIAL).status("PUT /users/second {\"roles\":[\"quorummq-admin\"]}"))
-                    .isEqualTo(201);
-            assertThat(new CliRunner(started).out("credential list")).contains("AKIDqueues roles=quorummq-admin");
+            var shell = new CliRunner(started);
+            await().ignoreExceptions().untilAsserted(() -> user("later --role=shop"));
+            shell.out("credential remove " + TestNode.CREDENTIAL.secretId());
+            assertThat(shell.out("credential list").lines())
+                    .containsExactly(
+                            "AKIDplain roles=quorummq-full-access",
+                            "AKIDshop roles=quorummq-full-access,shop",
+                            "AKIDlater roles=shop");
         }
         assertThat(String.join("\n", mismatches)).isEmpty();
+    }
+
+    @Test
+    void noUserIsCreatedWithoutAGrant(@TempDir Path directory) throws Exception {
+        try (var started = start(directory)) {
+            var shell = new CliRunner(started);
+            var file = "{\"format\": 1, \"users\": [{\"secretId\": \"app\"}]}";
+            var console = ConsoleClient.of(node.consoleUrl().getAuthority()).loggedIn(TestNode.CREDENTIAL);
+
+            assertThat(List.of(
+                            shell.runExpecting(2, "credential add app").err(),
+                            rest(TestNode.CREDENTIAL).call("PUT /users/app").body(),
+                            console.call("AddUser", Map.of("user", "app")).body(),
+                            shell.withInput(file)
+                                    .runExpecting(2, "definitions import -")
+                                    .err()))
+                    .allSatisfy(error -> assertThat(error).contains("needs a grant", Credential.FULL_ACCESS));
+            assertThat(shell.out("credential list")).doesNotContain("app");
+
+            shell.withInput(file).out("definitions import - --default-role=" + Credential.FULL_ACCESS);
+            assertThat(shell.out("credential list")).contains("app roles=" + Credential.FULL_ACCESS);
+        }
     }
 
     private TestNode start(Path directory) throws IOException {

@@ -36,7 +36,13 @@ final class ClientsDuringSplitTest {
                     .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
             cluster.start("n1");
             cluster.command("tenant", "create", "acme");
-            cluster.command("credential", "add", "AKIDacme", "--secret-key=keyOfTheTestUser", "--tenant=acme");
+            cluster.command(
+                    "credential",
+                    "add",
+                    "AKIDacme",
+                    "--secret-key=keyOfTheTestUser",
+                    "--tenant=acme",
+                    "--role=quorummq-full-access");
             var endpoint = "127.0.0.1:" + cluster.port("n1", Port.CORE);
             var longerThanTheTest = PATIENCE.multipliedBy(2).toMillis();
             try (var core = new Producer(new ActiveMQConnectionFactory("tcp://" + endpoint

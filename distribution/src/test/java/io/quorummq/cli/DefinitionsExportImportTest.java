@@ -96,8 +96,8 @@ final class DefinitionsExportImportTest {
     }
 
     @Test
-    void userWithoutRolesIsNotImportedAsAdministrator(@TempDir Path directory) throws IOException {
-        shell.out("credential add early");
+    void userWithFullAccessIsNotImportedAsAdministrator(@TempDir Path directory) throws IOException {
+        shell.out("credential add early --role=quorummq-full-access");
         var exported = shell.out("definitions export");
 
         try (var secured = new TestNode(directory, xml -> xml.replace("</core>", PERMISSIONS))) {
@@ -108,7 +108,7 @@ final class DefinitionsExportImportTest {
                     .singleElement()
                     .asString()
                     .doesNotContain("quorummq-admin");
-            assertThat(changes).contains("create user early without roles or permissions");
+            assertThat(changes).contains("create user early");
             assertThat(to.withInput(exported).out("definitions import -")).isEqualTo("nothing to change");
         }
     }

@@ -298,7 +298,7 @@ final class MigrationCheckTest {
                         "real-roles.properties line 1: has no effect, because line 3",
                         "line 2: role readers lists members that are not users: App",
                         "line 4: role writers is granted to members that Artemis did not recognize",
-                        "the imported users have unrestricted access: app");
+                        "--role quorummq-full-access' for: app");
         assertThat(credentialsOf(old).get(0).roles()).containsExactly("writers");
     }
 

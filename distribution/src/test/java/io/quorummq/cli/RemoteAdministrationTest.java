@@ -80,7 +80,9 @@ final class RemoteAdministrationTest {
         assertThat(shell.out("credential list --keys")).containsPattern("(?m)^o.p@x secondKeyOfTheUser roles=$");
 
         assertThat(shell.runExpecting(2, "credential list --keys", url).err()).contains("does not disclose keys");
-        assertThat(shell.runExpecting(2, "credential add o.p@x", url).err()).contains("already in use");
+        assertThat(shell.runExpecting(2, "credential add o.p@x --role shop", url)
+                        .err())
+                .contains("already in use");
         shell.out("credential remove o.p@x", url);
         assertThat(shell.runExpecting(2, "credential remove o.p@x", url).err()).contains("does not exist");
     }
@@ -166,10 +168,11 @@ final class RemoteAdministrationTest {
 
     @Test
     void deletingImportKeepsTheCallerAndIgnoresAnExportWithoutUsers() {
-        shell.out("credential add extra");
+        shell.out("credential add extra --role=quorummq-full-access");
         assertThat(importing(shell.out("definitions export --no-users"), "--delete"))
                 .isEqualTo("nothing to change");
-        assertThat(importing("{\"format\": 1, \"users\": [{\"secretId\": \"next\"}]}", "--delete", "--yes"))
+        assertThat(importing(
+                        "{\"format\": 1, \"users\": [{\"secretId\": \"next\", \"roles\": []}]}", "--delete", "--yes"))
                 .contains("delete user extra")
                 .doesNotContain(TestNode.CREDENTIAL.secretId());
         assertThat(shell.out("credential list")).contains("next").doesNotContain("extra");

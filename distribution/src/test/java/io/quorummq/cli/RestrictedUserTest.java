@@ -144,7 +144,7 @@ final class RestrictedUserTest {
         try (var node = new TestNode(directory, xml -> xml)) {
             var shell = new CliRunner(node);
             var url = "--endpoint=" + node.cmqEndpoints().get(0);
-            shell.out("credential add app --secret-key=keyOfTheTestUser");
+            shell.out("credential add app --secret-key=keyOfTheTestUser --role=quorummq-full-access");
             try (var connection = new JmsConnectionFactory("amqp://127.0.0.1:" + node.port(Port.AMQP))
                     .createConnection("app", "keyOfTheTestUser")) {
                 var closed = new CompletableFuture<Exception>();
@@ -153,24 +153,26 @@ final class RestrictedUserTest {
                 shell.out("credential set app --send orders", url);
                 assertThat(closed).succeedsWithin(ShardedCluster.PATIENCE);
             }
-            for (var option :
-                    List.of("--role=", "--role=shop", "--send=", "--send=orders-*", "--send=a,quorummq-admin")) {
+            for (var option : List.of("--send=", "--send=orders-*", "--send=a,quorummq-admin")) {
                 shell.runExpecting(2, "credential set app " + option);
             }
             shell.out("credential add ops --role quorummq-admin");
-            shell.out("credential add plain");
+            shell.out("credential add plain --role=quorummq-full-access");
             var exported = shell.out("definitions export");
             List.of("app", "ops", "plain").forEach(user -> shell.out("credential remove " + user));
 
             // The second import finds the users that the first has created.
             for (var i = 0; i < 2; i++) {
                 shell.withInput(exported).out("definitions import -", url);
-                assertThat(shell.out("credential list").lines()).contains("ops");
+                assertThat(shell.out("credential list").lines()).contains("ops roles=quorummq-full-access");
             }
             shell.withInput(exported).out("definitions import - --grant-admin", url);
 
             assertThat(shell.out("credential list").lines())
-                    .contains("app roles=quorummq-send:orders", "ops roles=quorummq-admin", "plain");
+                    .contains(
+                            "app roles=quorummq-send:orders",
+                            "ops roles=quorummq-admin",
+                            "plain roles=quorummq-full-access");
         }
     }
 

@@ -29,7 +29,13 @@ final class ShardLoginTest {
                     .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
             cluster.start("n1");
             cluster.command("tenant", "create", "acme", "--shard=1");
-            cluster.command("credential", "add", "AKIDacme", "--secret-key=keyOfTheTestUser", "--tenant=acme");
+            cluster.command(
+                    "credential",
+                    "add",
+                    "AKIDacme",
+                    "--secret-key=keyOfTheTestUser",
+                    "--tenant=acme",
+                    "--role=quorummq-full-access");
             var endpoint = "127.0.0.1:" + cluster.port("n1", Port.CORE);
             var classic = "tcp://" + endpoint + "?jms.watchTopicAdvisories=false";
             var clients = List.<ConnectionFactory>of(

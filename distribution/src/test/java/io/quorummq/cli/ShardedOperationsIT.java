@@ -52,7 +52,13 @@ final class ShardedOperationsIT {
         for (var user : List.of(ACME, GLOBEX)) {
             var name = user.secretId();
             cluster.command("tenant", "create", name, "--shard=" + USERS.indexOf(user));
-            cluster.command("credential", "add", name, "--secret-key=" + user.secretKey(), "--tenant=" + name);
+            cluster.command(
+                    "credential",
+                    "add",
+                    name,
+                    "--secret-key=" + user.secretKey(),
+                    "--tenant=" + name,
+                    "--role=quorummq-full-access");
         }
         for (var user : USERS) {
             try (var connection = cluster.amqp("n1", user)) {
@@ -158,7 +164,7 @@ final class ShardedOperationsIT {
         var file = Files.writeString(directory.resolve("tenants.json"), """
 {"format": 1, "tenants": [
   {"tenantName": "acme", "queues": [{"queueName": "orders"}, {"queueName": "made"}],
-   "users": [{"secretId": "acme"}, {"secretId": "made"}]},
+   "users": [{"secretId": "acme"}, {"secretId": "made", "roles": []}]},
   {"tenantName": "globex"}]}""");
 
         cluster.command("definitions", "import", file.toString(), url);

@@ -232,7 +232,8 @@ final class ConsoleTest {
         var names = IntStream.range(0, 10).mapToObj(n -> "together" + n).toList();
 
         names.stream()
-                .map(name -> admin.post("AddUser", Map.of("user", name)).header("Origin", admin.origin()))
+                .map(name -> admin.post("AddUser", Map.of("user", name, "roles", "shop"))
+                        .header("Origin", admin.origin()))
                 .map(request -> admin.http().sendAsync(request.build(), HttpResponse.BodyHandlers.discarding()))
                 .toList()
                 .forEach(CompletableFuture::join);
@@ -319,7 +320,7 @@ final class ConsoleTest {
     }
 
     private static Credential add(String user, String key) {
-        command(AdminCommands.addCredential(user, key, null));
+        command(AdminCommands.addCredential(user, key, ""));
         return new Credential(user, key);
     }
 

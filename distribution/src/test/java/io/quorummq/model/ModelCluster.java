@@ -99,7 +99,8 @@ final class ModelCluster implements AutoCloseable {
                         login.secretId(),
                         "--secret-key=" + KEY,
                         "--tenant=" + tenant,
-                        "--near=" + zone);
+                        "--near=" + zone,
+                        "--role=quorummq-full-access");
             }
         }
         if (isSpread) {

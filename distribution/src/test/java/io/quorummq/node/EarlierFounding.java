@@ -11,14 +11,15 @@ import java.util.List;
 public final class EarlierFounding {
     private EarlierFounding() {}
 
-    /** Removes the founding level and the role of the first credential. */
-    public static void simulate(Node leader) throws IOException {
+    /** Removes the founding level and the role of the first credential, and appends lines to the stored credentials. */
+    public static void simulate(Node leader, String... credentials) throws IOException {
         var files =
                 leader.assembly().shards().metadata().serving().orElseThrow().files();
         for (var name : List.of(ClusterFiles.CONFIGURATION, ClusterFiles.CREDENTIALS)) {
             var text = UTF_8.decode(files.readAll(name).orElseThrow()).toString();
-            files.replace(name, UTF_8.encode(text.replaceAll("founding-level=\\d+\n| roles=quorummq-admin", "")))
-                    .join();
+            var earlier = text.replaceAll("founding-level=\\d+\n| roles=quorummq-admin|# .*\n", "");
+            var added = name.equals(ClusterFiles.CREDENTIALS) ? String.join("\n", credentials) + "\n" : "";
+            files.replace(name, UTF_8.encode(earlier + added)).join();
         }
     }
 }

@@ -33,7 +33,13 @@ final class ForwardingBackupTest {
         try (var cluster = create(directory.resolve("original"))) {
             cluster.start("n1");
             SpreadTenant.splitOff(cluster, "default", "orders");
-            cluster.command("credential", "add", "AKIDorders", "--secret-key=keyOfTheTestUser", "--near=orders");
+            cluster.command(
+                    "credential",
+                    "add",
+                    "AKIDorders",
+                    "--secret-key=keyOfTheTestUser",
+                    "--near=orders",
+                    "--role=quorummq-full-access");
             assertThat(cluster.command("shard", "outboxes")).contains("No messages are waiting");
 
             var classic = ClassicClient.at("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE));

@@ -42,7 +42,13 @@ final class SplitTenant {
         this.cluster = cluster;
         this.name = name;
         login = new Credential("AKID" + name, "keyOfTheTestUser");
-        cluster.command("credential", "add", login.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=" + name);
+        cluster.command(
+                "credential",
+                "add",
+                login.secretId(),
+                "--secret-key=keyOfTheTestUser",
+                "--tenant=" + name,
+                "--role=quorummq-full-access");
         await("the credential on the first node")
                 .atMost(PATIENCE)
                 .ignoreExceptions()

@@ -119,7 +119,7 @@ final class SpreadChangesTest {
 
     @Test
     void loginDoesNotLeaveItsMqttSessionBehind() throws Exception {
-        run("credential add AKIDdevice --secret-key=keyOfTheTestUser --near=sensors");
+        run("credential add AKIDdevice --secret-key=keyOfTheTestUser --role=quorummq-full-access --near=sensors");
         connectMqtt(false);
 
         assertThat(failure("shard split --tenant=default --prefix=sensors"))
@@ -139,7 +139,7 @@ final class SpreadChangesTest {
 
     @Test
     void loginDoesNotLeaveItsPreparedTransactionBehind() throws Exception {
-        run("credential add AKIDapp --secret-key=keyOfTheTestUser");
+        run("credential add AKIDapp --secret-key=keyOfTheTestUser --role=quorummq-full-access");
         var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
         try (var factory = new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE));
                 var connection = factory.createXAConnection(APP.secretId(), APP.secretKey())) {
@@ -274,7 +274,7 @@ final class SpreadChangesTest {
         run("queue delete mall.x");
 
         run("tenant create mall --shard=0");
-        run("credential add AKIDmall --secret-key=keyOfTheTestUser --tenant=mall");
+        run("credential add AKIDmall --secret-key=keyOfTheTestUser --role=quorummq-full-access --tenant=mall");
         SpreadTenant.splitOff(cluster, "mall", "x");
         send(MALL, "mall.x", "of the new tenant");
 

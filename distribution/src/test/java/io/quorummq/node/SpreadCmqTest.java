@@ -75,7 +75,13 @@ final class SpreadCmqTest {
                         "<address name='acme.mz-xml'><anycast><queue name='acme.m-xml'/></anycast></address>$0");
         cluster.stop("n1");
         cluster.start("n1");
-        cluster.command("credential", "add", USER.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=acme");
+        cluster.command(
+                "credential",
+                "add",
+                USER.secretId(),
+                "--secret-key=keyOfTheTestUser",
+                "--tenant=acme",
+                "--role=quorummq-full-access");
         cmq = CmqClient.blocking(node().cmqEndpoints().get(0), USER, InstantSource.system(), new SecureRandom());
 
         create("mz-old-dead", "a-old-copy");
@@ -397,7 +403,13 @@ final class SpreadCmqTest {
     void temporaryQueueAndConnectionAreFoundOnTheShardOfTheirLogin() throws JMSException {
         var near = new Credential("AKIDnear", "keyOfTheTestUser").withTenant("acme");
         cluster.command(
-                "credential", "add", near.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=acme", "--near=mz");
+                "credential",
+                "add",
+                near.secretId(),
+                "--secret-key=keyOfTheTestUser",
+                "--tenant=acme",
+                "--near=mz",
+                "--role=quorummq-full-access");
         try (var home = cluster.amqp("n1", USER);
                 var other = cluster.amqp("n1", near)) {
             home.createSession(false, Session.AUTO_ACKNOWLEDGE);

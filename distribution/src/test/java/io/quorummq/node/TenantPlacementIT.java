@@ -279,7 +279,12 @@ final class TenantPlacementIT {
     private Credential credentialOf(String tenant) {
         var credential = new Credential("AKID" + tenant, "keyOfTheTestUser").withTenant(tenant);
         cluster.command(
-                "credential", "add", credential.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=" + tenant);
+                "credential",
+                "add",
+                credential.secretId(),
+                "--secret-key=keyOfTheTestUser",
+                "--tenant=" + tenant,
+                "--role=quorummq-full-access");
         return credential;
     }
 

@@ -141,7 +141,9 @@ final class XaErrorCodesTest {
     @ValueSource(strings = {"send", "receive"})
     void workOfAnotherTenantWithTheSameXidStaysOutOfTheBranch(String work) throws Exception {
         var name = "xa-" + work;
-        for (var command : List.of("tenant create @", "credential add @ --secret-key=keyOfTheTestUser --tenant=@")) {
+        for (var command : List.of(
+                "tenant create @",
+                "credential add @ --secret-key=keyOfTheTestUser --role=quorummq-full-access --tenant=@")) {
             var result =
                     InProcessCommand.run(NODE.home(), command.replace("@", name).split(" ", -1));
             assertThat(result.exitCode()).as(result.output()).isZero();

@@ -240,7 +240,7 @@ final class ActionMatrix {
             rejected("message release DLQ 1"),
             rejected("message dead-letter DLQ 1"),
             rejected("message delete DLQ 1"),
-            done("credential add AKIDother"),
+            done("credential add AKIDother --role=quorummq-full-access"),
             done("credential set AKIDother --new-key"),
             done("credential list"),
             done("tenant create acme maxQueues=1"),

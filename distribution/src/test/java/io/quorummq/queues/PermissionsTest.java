@@ -126,7 +126,7 @@ final class PermissionsTest {
         for (var who : new String[] {"writer", "reader", "auditor", "maker", "everywhere", "leaver"}) {
             credential("add", "AKID" + who, "--secret-key=" + KEY, "--role=" + who);
         }
-        credential("add", "AKIDnobody", "--secret-key=" + KEY);
+        credential("add", "AKIDnobody", "--secret-key=" + KEY, "--role=");
         try (var cmq = cmq(TestNode.CREDENTIAL)) {
             cmq.call("CreateQueue", Map.of("queueName", "orders")).join();
             cmq.call("CreateQueue", Map.of("queueName", "other")).join();

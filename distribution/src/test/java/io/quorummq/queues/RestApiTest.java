@@ -184,7 +184,8 @@ final class RestApiTest {
         assertThat(problem("PUT /users/app", "")).contains("already-exists");
         assertThat(problem("PATCH /users/app", "{'roles': ['a,quorummq-admin']}"))
                 .contains("invalid-request");
-        assertThat(problem("PUT /users/lost", "{'tenant': 'none-such'}")).contains("conflict", "no tenant");
+        assertThat(problem("PUT /users/lost", "{'tenant': 'none-such', 'roles': []}"))
+                .contains("conflict", "no tenant");
         var self = " /users/" + TestNode.CREDENTIAL.secretId();
         assertThat(problem("DELETE" + self, "")).contains("lock you out");
         assertThat(problem("PATCH" + self, "{'roles': ['producer']}")).contains("lock you out");

@@ -74,7 +74,8 @@ final class SharedTenantNode implements AutoCloseable {
     User user(String tenant, String options) {
         var id = "AKID" + numbers.incrementAndGet();
         var near = node.isRemote() ? " --near=" + RemoteMode.UNUSED_PREFIX : "";
-        command("credential add " + id + " --secret-key=" + KEY + " --tenant=" + tenant + near + " " + options);
+        var grant = options.matches(".*--(role|send|consume).*") ? "" : " --role=quorummq-full-access";
+        command("credential add " + id + " --secret-key=" + KEY + " --tenant=" + tenant + near + grant + " " + options);
         return new User(tenant, id);
     }
 

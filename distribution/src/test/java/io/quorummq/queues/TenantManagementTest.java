@@ -83,7 +83,8 @@ final class TenantManagementTest extends SharedNodeTestBase {
         shared.user("default", "").call("DeclareQueue queueName=EU.sales");
         assertThat(shared.errorOf("tenant create eu")).contains("EU.sales");
         assertThat(shared.errorOf("tenant create activemq")).contains("any name except");
-        assertThat(shared.errorOf("credential add --tenant nobody")).contains("there is no tenant nobody");
+        assertThat(shared.errorOf("credential add --tenant nobody --role=quorummq-full-access"))
+                .contains("there is no tenant nobody");
         var user = shared.tenant("");
         user.call("CreateQueue queueName=q");
         assertThat(shared.errorOf("tenant delete " + user.tenant)).contains(user.id);

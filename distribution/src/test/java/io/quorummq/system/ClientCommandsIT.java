@@ -35,7 +35,7 @@ final class ClientCommandsIT {
         quarantine list q
         quarantine discard q --all --json
         connections
-        credential add other
+        credential add other --role=quorummq-full-access
         cluster status
         cluster verify
         cluster transfer n1
@@ -101,7 +101,7 @@ final class ClientCommandsIT {
                         "QUORUMMQ_SECRET_ID", credential.secretId(), "QUORUMMQ_SECRET_KEY", credential.secretKey()));
         var url = " --endpoint " + Files.readString(home.cmqEndpoint()).strip();
         for (var command : List.of(
-                "credential add remote",
+                "credential add remote --role=quorummq-full-access",
                 "cluster status",
                 "definitions export all.json --all-tenants",
                 "definitions import all.json --delete")) {

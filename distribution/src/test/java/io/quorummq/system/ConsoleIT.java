@@ -441,6 +441,7 @@ final class ConsoleIT {
                 .click("Users")
                 .click("New user…")
                 .fill("user", "helpdesk")
+                .fill("roles", "nothing")
                 .click("Add")
                 .awaitText("Copy the key");
         var helpdesk = new Credential("helpdesk", browser.text().replaceFirst(".* Key (\\w+).*", "$1"));

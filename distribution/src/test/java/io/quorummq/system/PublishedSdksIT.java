@@ -62,7 +62,8 @@ final class PublishedSdksIT {
             await().atMost(PATIENCE)
                     .ignoreExceptions()
                     .until(() -> cmq.callAndWait("CreateTenant", Map.of("tenantName", "acme", "shard", "1")) != null);
-            assertDone(leader.command("credential", "add", ID, "--secret-key=" + KEY, "--tenant=acme"));
+            assertDone(leader.command(
+                    "credential", "add", ID, "--secret-key=" + KEY, "--tenant=acme", "--role=quorummq-full-access"));
             for (var name : List.of("tcp", "node", "v3", "of-another")) {
                 cmq.createQueue(name, Map.of()).join();
                 cmq.sendMessage(name, "of the default tenant", Duration.ZERO).join();

@@ -199,7 +199,8 @@ final class RunIT {
 
     @Test
     void addingAndRemovingCredentialTakesEffectImmediately() throws Exception {
-        var added = launcher.run("credential", "add", "AKIDforATest", "--home", home.toString());
+        var added = launcher.run(
+                "credential", "add", "AKIDforATest", "--role=quorummq-full-access", "--home", home.toString());
         assertThat(added.err()).isEmpty();
         var key = added.out().lines().toList().get(1).replaceAll("secretKey +", "");
         var credential = new Credential("AKIDforATest", key);
@@ -225,7 +226,13 @@ final class RunIT {
 
     @Test
     void removingCredentialClosesItsConnections() throws Exception {
-        assertThat(launcher.run("credential", "add", "jms-user", "--home", home.toString())
+        assertThat(launcher.run(
+                                "credential",
+                                "add",
+                                "jms-user",
+                                "--role=quorummq-full-access",
+                                "--home",
+                                home.toString())
                         .exitCode())
                 .isZero();
         var listed = launcher.run("credential", "list", "--keys", "--home", home.toString());

@@ -91,7 +91,7 @@ final class ResponseCompatibilityTest {
         var listing = JsonCodec.parse(
                 "{\"credentials\":[{\"secretId\":\"a\",\"secretKey\":\"k\"}]}", CredentialListing.class);
 
-        assertThat(listing.credentials()).containsExactly(new Credential("a", "k"));
+        assertThat(listing.credentials()).containsExactly(new Credential("a", "k").withFullAccess());
     }
 
     @Test

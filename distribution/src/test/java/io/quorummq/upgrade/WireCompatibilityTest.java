@@ -13,6 +13,7 @@ import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.ImplicitAccess;
 import io.quorummq.replication.store.Entry;
 import io.quorummq.replication.store.FileId;
 import io.quorummq.replication.store.FileName;
@@ -67,7 +68,7 @@ final class WireCompatibilityTest {
     @Test
     void oldNodeReadsCredentialsUntilOneHasRoles() throws Exception {
         var book = new ClusterCredentialStore("the cluster's", "# people\nAKIDold key\n");
-        var added = book.with(new Credential("AKIDnew", "another"));
+        var added = ImplicitAccess.storedForm(book.with(new Credential("AKIDnew", "another").withFullAccess()));
 
         assertThat(oldBook(added)).extracting("lines.byId").asString().contains("AKIDold", "AKIDnew");
         assertThatThrownBy(() -> oldBook(book.changed("AKIDold", old -> old.withRoles(List.of("amq")))))

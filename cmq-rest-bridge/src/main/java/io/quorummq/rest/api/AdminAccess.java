@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
-import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.thread.FutureFailure;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -16,17 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class AdminAccess {
     private final @Nullable Administration administration;
     private final Credential caller;
-    private final Administrators administrators;
     private final boolean allowsConfiguration;
 
-    AdminAccess(
-            @Nullable Administration administration,
-            Credential caller,
-            Administrators administrators,
-            boolean allowsConfiguration) {
+    AdminAccess(@Nullable Administration administration, Credential caller, boolean allowsConfiguration) {
         this.administration = administration;
         this.caller = caller;
-        this.administrators = administrators;
         this.allowsConfiguration = allowsConfiguration;
     }
 
@@ -35,7 +26,7 @@ final class AdminAccess {
     }
 
     Administration cluster() {
-        return clusterIf(administrators.include(caller));
+        return clusterIf(caller.isAdministrator());
     }
 
     /** Returns the status, which the console also shows to every credential with full access. */
@@ -45,21 +36,12 @@ final class AdminAccess {
 
     private Administration clusterIf(boolean isAllowed) {
         if (!isAllowed) {
-            throw ProblemType.PERMISSION_DENIED.because(Administrators.denial("This request", caller));
+            throw ProblemType.PERMISSION_DENIED.because(caller.denial("This request", Credential.ADMINISTRATOR));
         }
         if (administration == null) {
             throw ProblemType.UNAVAILABLE.because("This server is not a node of a cluster");
         }
         return administration;
-    }
-
-    /** Gives the role to a caller who administers without it, and would be locked out once the other user has it. */
-    CompletionStage<?> keepAccessBeside(Credential other) {
-        if (Administrators.BY_ROLE.include(caller) || !Administrators.BY_ROLE.include(other)) {
-            return CompletableFuture.completedStage(caller);
-        }
-        var change = new Administration.UserChange(List.of(Credential.ADMINISTRATOR), false, null, null, false);
-        return cluster().changeUser(caller.secretId(), change, author());
     }
 
     /** Names the caller in the audit log. */

@@ -89,7 +89,7 @@ public final class RestApi {
         var caller = credentials
                 .findAccount(account)
                 .orElseThrow(() -> ProblemType.PERMISSION_DENIED.because("The credential has been removed"));
-        return new AdminAccess(administration, caller, credentials.administrators(), allowsConfiguration);
+        return new AdminAccess(administration, caller, allowsConfiguration);
     }
 
     /** Returns whether the request is addressed to this API. */

@@ -8,6 +8,7 @@ import static io.quorummq.rest.api.Field.text;
 import static io.quorummq.rest.api.Field.texts;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.tenant.TenantName;
 import jakarta.ws.rs.DELETE;
@@ -41,7 +42,7 @@ public final class UserResource {
     static final Schema USER = Schema.of(
             text("name").required(),
             text("tenant").required(),
-            ROLES,
+            ROLES.required(),
             NEAR,
             integer("keys").required());
     static final Schema USER_PAGE =
@@ -75,7 +76,8 @@ public final class UserResource {
             var roles = roles(call);
             var given = call.optional(KEY.name());
             var key = given.orElseGet(() -> Credential.generate(random).secretKey());
-            var user = new Credential(call.required("user"), key, null, roles == null ? null : Set.copyOf(roles))
+            var user = new Credential(call.required("user"), key)
+                    .withRoles(Objects.requireNonNullElse(roles, List.of()))
                     .withTenant(call.optional("tenant").orElse(TenantName.DEFAULT.value()))
                     .withNear(Objects.requireNonNullElse(near(call), ""));
             var created = new LinkedHashMap<String, Object>(Map.of("name", user.secretId()));
@@ -88,9 +90,11 @@ public final class UserResource {
                             throw ProblemType.ALREADY_EXISTS.because(
                                     "The name is already in use (user=" + user.secretId() + ")");
                         }
-                        return access.keepAccessBeside(user);
+                        if (roles == null) {
+                            throw CredentialException.noGrant(user.secretId());
+                        }
+                        return access.cluster().addUser(user, access.author());
                     })
-                    .thenCompose(kept -> access.cluster().addUser(user, access.author()))
                     .thenApply(added -> RestCall.json(HttpStatus.CREATED_201, created));
         });
     }
@@ -114,11 +118,10 @@ public final class UserResource {
                     var change = difference(call, user);
                     var roles = change.roles();
                     var changed = roles == null ? user : user.withRoles(roles);
-                    if (!changed.hasFullAccess()) {
+                    if (!changed.isAdministrator()) {
                         requireOtherUser(access, user);
                     }
-                    return access.keepAccessBeside(changed)
-                            .thenCompose(kept -> access.cluster().changeUser(user.secretId(), change, access.author()));
+                    return access.cluster().changeUser(user.secretId(), change, access.author());
                 })
                 .thenApply(changed -> Response.noContent().build()));
     }
@@ -203,7 +206,7 @@ public final class UserResource {
         var members = new LinkedHashMap<String, Object>();
         members.put("name", user.secretId());
         members.put("tenant", user.tenant().value());
-        Optional.ofNullable(user.roles()).ifPresent(roles -> members.put(ROLES.name(), List.copyOf(roles)));
+        members.put(ROLES.name(), List.copyOf(user.roles()));
         user.near().ifPresent(near -> members.put(NEAR.name(), near));
         members.put("keys", user.keys().size());
         return members;

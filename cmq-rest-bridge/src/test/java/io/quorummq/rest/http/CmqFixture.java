@@ -18,7 +18,7 @@ import java.util.Random;
 /** A real CMQ server on a free port, backed by an in-memory broker. Both use a clock that the test advances. */
 final class CmqFixture implements AutoCloseable {
     static final Instant NOON = Instant.parse("2026-11-24T12:00:00Z");
-    static final Credential CREDENTIAL = new Credential("AKIDtest0123456789", "secretKeyForTests");
+    static final Credential CREDENTIAL = new Credential("AKIDtest0123456789", "secretKeyForTests").withFullAccess();
 
     final ManualClock clock;
     final InMemoryBroker broker;

@@ -57,7 +57,9 @@ final class ShardRoutingTest {
                 MemoryBudget.ofThisProcess());
         var tenants = Map.of(OPERATOR, "default", OF_A, "a", OF_B, "b");
         directory = new FakeDirectory(id -> Optional.ofNullable(tenants.get(id))
-                .map(tenant -> new Credential(id, CmqFixture.CREDENTIAL.secretKey()).withTenant(tenant)));
+                .map(tenant -> new Credential(id, CmqFixture.CREDENTIAL.secretKey())
+                        .withFullAccess()
+                        .withTenant(tenant)));
         var credentials = directory.credentials();
         var requests = new RequestRouter(
                 settings.requests(),

@@ -39,7 +39,7 @@ public enum AddressRole {
     }
 
     /** Throws {@link CredentialException} unless the address roles among these roles can be assigned. */
-    static void requireValid(Collection<String> roles) {
+    public static void requireValid(Collection<String> roles) {
         var own = roles.stream().filter(AddressRole::isOne).toList();
         if (own.size() > PER_CREDENTIAL_MAX) {
             throw new CredentialException(

@@ -69,6 +69,16 @@ public final class ClusterCredentialStore implements Credentials {
         return text(lines.changed(secretId, change));
     }
 
+    /** Returns the text with the change applied to every credential, without changing this instance. */
+    public String changedAll(UnaryOperator<Credential> change) {
+        return text(lines.changedAll(change));
+    }
+
+    /** Throws {@link CredentialException} unless every line names the roles of its credential. */
+    public void requireRoles() {
+        lines.requireRoles();
+    }
+
     /**
      * Returns the text with one credential removed, without changing this instance. Throws if the ID does not exist.
      */

@@ -21,18 +21,17 @@ import org.jspecify.annotations.Nullable;
  * never stored.
  *
  * @param olderKey the previous key, for as long as it is still valid
- * @param roles the roles to which {@code <security-settings>} grant permissions; null if none were ever assigned,
- *     which allows everything
+ * @param roles the built-in roles and those of {@code <security-settings>}; the credential may do only what they grant
  * @param target the name whose shard serves the credential's connections; null for the home shard of its tenant
  */
 public record Credential(
         String secretId,
         String secretKey,
         @Nullable String olderKey,
-        @Nullable Set<String> roles,
+        Set<String> roles,
         TenantName tenant,
         @Nullable LoginTarget target) {
-    /** The role that has all permissions, regardless of {@code <security-settings>}. */
+    /** The role that has all permissions. In the default tenant, it also manages users, keys and the configuration. */
     public static final String ADMINISTRATOR = "quorummq-admin";
 
     /** The role that has all permissions on queues, topics and messages, but does not manage users or the configuration. */
@@ -55,37 +54,31 @@ public record Credential(
      * unchanged.
      */
     public Credential {
-        if (!secretKey.isEmpty() || roles == null || !ExternalAccount.isId(secretId)) {
+        if (!secretKey.isEmpty() || !ExternalAccount.isId(secretId)) {
             requireId(secretId);
             requireKey(secretId, secretKey);
         }
         if (olderKey != null) {
             requireKey(secretId, olderKey);
         }
-        if (roles != null) {
-            roles.forEach(Credential::requireRole);
-            roles = Collections.unmodifiableSet(new TreeSet<>(roles));
-        }
+        roles.forEach(Credential::requireRole);
+        roles = Collections.unmodifiableSet(new TreeSet<>(roles));
     }
 
     /** Creates a credential that the home shard of its tenant serves. */
     public Credential(
-            String secretId,
-            String secretKey,
-            @Nullable String olderKey,
-            @Nullable Set<String> roles,
-            TenantName tenant) {
+            String secretId, String secretKey, @Nullable String olderKey, Set<String> roles, TenantName tenant) {
         this(secretId, secretKey, olderKey, roles, tenant, null);
     }
 
     /** Creates a credential of the default tenant. */
-    public Credential(String secretId, String secretKey, @Nullable String olderKey, @Nullable Set<String> roles) {
+    public Credential(String secretId, String secretKey, @Nullable String olderKey, Set<String> roles) {
         this(secretId, secretKey, olderKey, roles, TenantName.DEFAULT);
     }
 
-    /** Creates a credential with one key and no assigned roles. */
+    /** Creates a credential with one key and no access. */
     public Credential(String secretId, String secretKey) {
-        this(secretId, secretKey, null, null);
+        this(secretId, secretKey, null, Set.of());
     }
 
     private static void requireId(String secretId) {
@@ -117,22 +110,7 @@ public record Credential(
 
     /** Returns whether the role has its permissions without any {@code <security-settings>}. */
     public static boolean isBuiltInRole(String role) {
-        return role.equals(ADMINISTRATOR) || AddressRole.isOne(role);
-    }
-
-    /**
-     * Throws {@link CredentialException} for invalid roles, and for those that would only seem to restrict a credential.
-     *
-     * @param roles null if none are assigned
-     * @param hasSettings whether there are {@code <security-settings>}
-     */
-    public static void requireAssignable(@Nullable Collection<String> roles, boolean hasSettings) {
-        if (roles != null) {
-            AddressRole.requireValid(roles);
-            if (!hasSettings && roles.stream().noneMatch(Credential::isBuiltInRole)) {
-                throw CredentialException.noPermissions();
-            }
-        }
+        return role.equals(ADMINISTRATOR) || role.equals(FULL_ACCESS) || role.equals(VIEWER) || AddressRole.isOne(role);
     }
 
     /** Generates a credential that can sign requests, with 190 random bits each in the ID and the key. */
@@ -160,7 +138,7 @@ public record Credential(
 
     /** Returns the text for which {@link Credentials#findAccount} returns this credential on any node. */
     public String account() {
-        return isExternal() && roles != null ? secretId + ' ' + String.join(",", roles) : secretId;
+        return isExternal() ? secretId + ' ' + String.join(",", roles) : secretId;
     }
 
     /** Returns whether this credential can sign HTTP requests. CMQ requires an ID that begins with {@code AKID}. */
@@ -176,6 +154,11 @@ public record Credential(
     /** Returns a copy with exactly these roles. An empty collection allows nothing. */
     public Credential withRoles(Collection<String> names) {
         return new Credential(secretId, secretKey, olderKey, Set.copyOf(names), tenant, target);
+    }
+
+    /** Returns a copy whose only role is {@link #FULL_ACCESS}. */
+    public Credential withFullAccess() {
+        return withRoles(Set.of(FULL_ACCESS));
     }
 
     /** Returns a copy that belongs to the named tenant. Throws if the tenant name is invalid. */
@@ -244,25 +227,38 @@ public record Credential(
 
     /** Returns whether the credential has all permissions in its tenant, regardless of {@code <security-settings>}. */
     public boolean isUnlimited() {
-        return roles == null || roles.contains(ADMINISTRATOR);
+        return roles.contains(FULL_ACCESS) || roles.contains(ADMINISTRATOR);
     }
 
-    /**
-     * Returns whether the credential may do only what its roles allow.
-     *
-     * @param hasSettings whether there are {@code <security-settings>}
-     */
-    public boolean isRestricted(boolean hasSettings) {
-        return !isUnlimited() && (hasSettings || isExternal() || hasAddressRole());
+    public boolean isViewer() {
+        return roles.contains(VIEWER);
     }
 
     public boolean hasAddressRole() {
-        return roles != null && roles.stream().anyMatch(AddressRole::isOne);
+        return roles.stream().anyMatch(AddressRole::isOne);
     }
 
-    /** Returns whether the credential has all permissions in all tenants. That does not make it one of the {@link Administrators}. */
+    /** Returns whether the credential has all permissions in all tenants. That does not make it an administrator. */
     public boolean hasFullAccess() {
         return tenant.isDefault() && isUnlimited();
+    }
+
+    /** Returns whether the credential may manage users, keys and the configuration without access to a node's files. */
+    public boolean isAdministrator() {
+        return tenant.isDefault() && roles.contains(ADMINISTRATOR);
+    }
+
+    /** Returns the error for an operation that needs a role in the default tenant, which says how to grant the role. */
+    public String denial(String operation, String role) {
+        var required = operation + " requires the role " + role + " in the tenant default.";
+        if (!tenant.isDefault()) {
+            return required;
+        }
+        return required
+                + (isExternal()
+                        ? " To grant it, map the user or a group to it in LoginPlugin."
+                        : " To grant it, run 'quorummq credential set " + secretId + " --role " + role
+                                + "' on a node.");
     }
 
     /**
@@ -275,12 +271,7 @@ public record Credential(
 
     /** Returns whether this credential belongs to the same tenant as the other one and has all of its roles. */
     public boolean allowsAllOf(Credential other) {
-        // Without security settings, the first address role takes permissions away.
-        if (!tenant.equals(other.tenant) || (isRestricted(false) && !other.isRestricted(false))) {
-            return false;
-        }
-        return isUnlimited()
-                || (roles != null && other.roles != null && !other.isUnlimited() && roles.containsAll(other.roles));
+        return tenant.equals(other.tenant) && (isUnlimited() || roles.containsAll(other.roles));
     }
 
     /** Returns only the ID, so that a key cannot reach a log by accident. */

@@ -20,12 +20,12 @@ public final class CredentialException extends RuntimeException {
         super(text, cause);
     }
 
-    /** Creates the error for assigning roles when no security settings use them. */
-    static CredentialException noPermissions() {
-        return new CredentialException("these roles have no effect because broker.xml has no <security-settings>, so"
-                + " the credential would have all permissions. Add them with 'quorummq config apply' first, or use the"
-                + " roles " + AddressRole.SEND.on("ADDRESS") + " (--send), " + AddressRole.CONSUME.on("ADDRESS")
-                + " (--consume) or " + Credential.ADMINISTRATOR);
+    /** Creates the error for a new user for whom no roles are named. */
+    public static CredentialException noGrant(String secretId) {
+        return new CredentialException("user " + shown(secretId) + " needs a grant: give it the role "
+                + AddressRole.SEND.on("ADDRESS") + " (--send), " + AddressRole.CONSUME.on("ADDRESS")
+                + " (--consume), or another role (--role), such as " + Credential.FULL_ACCESS + " or "
+                + Credential.VIEWER);
     }
 
     /** Creates the error for adding a third key. */

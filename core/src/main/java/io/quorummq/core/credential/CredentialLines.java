@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The parsed text of a credential file. Each credential is one line: {@code secretId secretKey}, optionally followed by
  * {@code roles=a,b}, {@code tenant=t}, {@code older-key=KEY} and {@code near=NAME}. If that name is an address of
  * another tenant, {@code near-tenant=t} follows. Blank lines and lines that begin with {@code #} are comments and are
- * preserved by changes.
- *
- * <p>The first release supports only lines of two words and rejects a text that contains any other.
+ * preserved by changes. A line without roles is the form in which {@linkplain ImplicitAccess earlier releases} store full
+ * access.
  */
 final class CredentialLines {
     static final int CREDENTIALS_MAX = 10_000;
@@ -98,6 +97,34 @@ final class CredentialLines {
         return replaced(secretId, found -> List.of(line(change.apply(found))));
     }
 
+    /** Returns a copy in which the change is applied to every credential, and every line names its roles. */
+    CredentialLines changedAll(UnaryOperator<Credential> change) {
+        var changed = new ArrayList<String>();
+        for (var i = 0; i < lines.size(); i++) {
+            var credential = parse(lines.get(i), i + 1);
+            changed.add(credential == null ? lines.get(i) : line(change.apply(credential)));
+        }
+        return new CredentialLines(source, changed);
+    }
+
+    /** Throws {@link CredentialException} for the first credential whose line does not name its roles. */
+    void requireRoles() {
+        for (var i = 0; i < lines.size(); i++) {
+            var credential = parse(lines.get(i), i + 1);
+            if (credential != null
+                    && BLANKS.splitAsStream(lines.get(i).strip()).skip(2).noneMatch(CredentialLines::namesRoles)) {
+                throw new CredentialException(source + " line " + (i + 1) + ": user " + credential.secretId()
+                        + " needs a grant: add " + ROLES + "ROLE to the line, such as " + ROLES
+                        + Credential.ADMINISTRATOR
+                        + ", " + ROLES + Credential.FULL_ACCESS + " or " + ROLES + AddressRole.SEND.on("ADDRESS"));
+            }
+        }
+    }
+
+    private static boolean namesRoles(String word) {
+        return word.startsWith(ROLES) || word.startsWith(ENFORCED_ROLES);
+    }
+
     /**
      * Returns whether the credential still exists with all its keys and roles, so that clients that logged in with it
      * can continue.
@@ -153,7 +180,7 @@ final class CredentialLines {
         String near = null;
         String nearTenant = null;
         for (var word : List.of(words).subList(2, words.length)) {
-            if ((word.startsWith(ROLES) || word.startsWith(ENFORCED_ROLES)) && roles == null) {
+            if (namesRoles(word) && roles == null) {
                 roles = COMMA.splitAsStream(word.substring(word.indexOf('=') + 1))
                         .filter(role -> !role.isEmpty())
                         .collect(Collectors.toSet());
@@ -172,7 +199,7 @@ final class CredentialLines {
                                 + "NAME, " + NEAR + "NAME and " + OLDER_KEY + "KEY, each at most once");
             }
         }
-        var read = new Credential(words[0], words[1], olderKey, roles);
+        var read = new Credential(words[0], words[1], olderKey, roles == null ? Set.of(Credential.FULL_ACCESS) : roles);
         var owned = tenant == null ? read : read.withTenant(tenant);
         var other = nearTenant;
         return near == null
@@ -180,18 +207,11 @@ final class CredentialLines {
                 : owned.withNear(near, named -> named.value().equals(other));
     }
 
-    /**
-     * Formats a credential. Uses only two words if possible, so that versions that support nothing else can read the
-     * line.
-     */
     static String line(Credential credential) {
         var line = new StringBuilder(credential.secretId()).append(' ').append(credential.secretKey());
-        var roles = credential.roles();
-        if (roles != null) {
-            line.append(' ')
-                    .append(credential.hasAddressRole() ? ENFORCED_ROLES : ROLES)
-                    .append(String.join(",", roles));
-        }
+        line.append(' ')
+                .append(credential.hasAddressRole() ? ENFORCED_ROLES : ROLES)
+                .append(String.join(",", credential.roles()));
         if (!credential.tenant().isDefault()) {
             line.append(' ').append(TENANT).append(credential.tenant());
         }

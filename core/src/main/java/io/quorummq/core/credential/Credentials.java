@@ -23,10 +23,6 @@ public interface Credentials {
         return find(account).or(() -> ExternalAccount.parse(account));
     }
 
-    default Administrators administrators() {
-        return Administrators.BY_ROLE;
-    }
-
     /** Returns the authenticator for users that have no built-in credential. */
     default ExternalLogins externalLogins() {
         return ExternalLogins.DISABLED;

@@ -66,7 +66,7 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
         var roles = new TreeSet<String>();
         matching.forEach(rule -> roles.addAll(rule.roles()));
         if (configured.isEmpty()) {
-            // Without security settings, any other role would allow everything.
+            // Without security settings, no other role grants anything.
             roles.removeIf(role -> !Credential.isBuiltInRole(role));
         } else if (areGroupsRoles) {
             user.groups().stream()
@@ -103,8 +103,8 @@ public record RoleMapping(boolean areGroupsRoles, Map<String, Rule> rules) {
     private static CredentialException noRole(DirectoryUser user, ConfiguredRoles configured) {
         var groups = user.groups().stream().sorted().limit(SHOWN_GROUPS_MAX).toList();
         var remedy = configured.isEmpty()
-                ? "without <security-settings>, only a mapping to " + Credential.ADMINISTRATOR
-                        + " or to an address role grants access"
+                ? "without <security-settings>, only a mapping to a built-in role, such as " + Credential.FULL_ACCESS
+                        + ", grants access"
                 : "map the user or a group to a role in LoginPlugin";
         return new CredentialException(
                 "user " + user.name() + " with the groups " + groups + " has no role; " + remedy);

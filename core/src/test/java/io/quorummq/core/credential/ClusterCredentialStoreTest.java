@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ClusterCredentialStoreTest {
-    private static final Credential ANNE = new Credential("AKIDanne", "keyOfAnne");
+    private static final Credential ANNE = new Credential("AKIDanne", "keyOfAnne").withFullAccess();
 
     private final ClusterCredentialStore book =
             new ClusterCredentialStore("the cluster's credentials", "# people\nAKIDbob keyOfBob\n");
@@ -20,7 +20,8 @@ final class ClusterCredentialStoreTest {
         book.replaceBy(book.with(ANNE));
 
         assertThat(book.find("AKIDanne")).contains(ANNE);
-        assertThat(book.text()).isEqualTo("# people\nAKIDbob keyOfBob\nAKIDanne keyOfAnne\n");
+        assertThat(book.text())
+                .isEqualTo("# people\nAKIDbob keyOfBob\nAKIDanne keyOfAnne roles=quorummq-full-access\n");
     }
 
     @Test
@@ -72,15 +73,17 @@ final class ClusterCredentialStoreTest {
 
         book.replaceBy(book.changed("AKIDbob", bob -> bob.withNear("acme.orders", acme::equals)));
         book.replaceBy(book.with(ANNE.withNear("acme.orders")));
-        book.replaceBy(
-                book.with(new Credential("app", "key").withNear("acme.orders").withTenant("acme")));
+        book.replaceBy(book.with(new Credential("app", "key")
+                .withFullAccess()
+                .withNear("acme.orders")
+                .withTenant("acme")));
         book.notifyRemoved();
 
         assertThat(book.text()).isEqualTo("""
                 # people
-                AKIDbob keyOfBob near=acme.orders near-tenant=acme
-                AKIDanne keyOfAnne near=acme.orders
-                app key tenant=acme near=orders
+                AKIDbob keyOfBob roles=quorummq-full-access near=acme.orders near-tenant=acme
+                AKIDanne keyOfAnne roles=quorummq-full-access near=acme.orders
+                app key roles=quorummq-full-access tenant=acme near=orders
                 """);
         assertThat(book.list())
                 .extracting(Credential::target)
@@ -89,7 +92,8 @@ final class ClusterCredentialStoreTest {
                         new LoginTarget(TenantName.DEFAULT, "acme.orders"),
                         new LoginTarget(acme, "orders"));
         assertThat(told).containsExactly("AKIDbob");
-        assertThat(book.changed("AKIDbob", bob -> bob.withNear(""))).contains("AKIDbob keyOfBob\n");
+        assertThat(book.changed("AKIDbob", bob -> bob.withNear("")))
+                .contains("AKIDbob keyOfBob roles=quorummq-full-access\n");
         assertThatThrownBy(() -> ANNE.withNear("two words")).hasMessageContaining("without spaces");
     }
 

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class CredentialFileTest {
-    private static final Credential FIRST = new Credential("AKIDfirst", "first-key");
-    private static final Credential SECOND = new Credential("orders", "second-key");
+    private static final Credential FIRST = new Credential("AKIDfirst", "first-key").withFullAccess();
+    private static final Credential SECOND = new Credential("orders", "second-key").withFullAccess();
 
     @TempDir
     Path directory;
@@ -36,7 +36,9 @@ final class CredentialFileTest {
         assertThat(credentials.find("AKIDfirst")).contains(FIRST);
         assertThat(credentials.find("akidfirst")).isEmpty();
         assertThat(permissions(file())).isEqualTo("rw-------");
-        assertThat(Files.readString(file())).startsWith("# ").endsWith("AKIDfirst first-key\n");
+        assertThat(Files.readString(file()))
+                .startsWith("# ")
+                .endsWith("AKIDfirst first-key roles=quorummq-full-access\n");
     }
 
     @Test

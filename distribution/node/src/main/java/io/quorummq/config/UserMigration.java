@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -95,8 +94,9 @@ public final class UserMigration {
         }
         if (!hasPermissions && !users.isEmpty()) {
             findings.add(ConfigFinding.warning(home.brokerXml()
-                    + ": there are no security settings, so roles have no effect and the imported users have"
-                    + " unrestricted access: " + names(users.keySet())));
+                    + ": there are no security settings, so the roles of the imported users grant nothing."
+                    + " Add the settings, or run 'quorummq credential set ID --role " + Credential.FULL_ACCESS
+                    + "' for: " + names(users.keySet())));
         }
         return findings;
     }
@@ -176,7 +176,7 @@ public final class UserMigration {
     }
 
     private static boolean hasRole(Credential credential, String role) {
-        return Objects.requireNonNullElse(credential.roles(), Set.<String>of()).contains(role);
+        return credential.roles().contains(role);
     }
 
     private static boolean accepts(Credential credential, String password) {

@@ -42,11 +42,7 @@ final class AdminService implements NodeService {
         var logins = new ConsoleAuthenticator(
                 metadata.credentials(), sessions, settings.session(), node.wall(), node.random());
         var cluster = new ConsoleClusterHandler(
-                first.commands()::execute,
-                tenant -> metadata.layout().current().shardOf(tenant),
-                metadata.applied()::hasPermissions,
-                metadata.credentials()::administrators,
-                node.random());
+                first.commands()::execute, tenant -> metadata.layout().current().shardOf(tenant), node.random());
         console = new Console(first.id().groupId(), logins, new ConsoleActionHandler(requests), cluster);
         server = new AdminServer(
                 settings,

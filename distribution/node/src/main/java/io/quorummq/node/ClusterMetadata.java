@@ -11,6 +11,7 @@ import io.quorummq.control.metadata.LeaderInitializer;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.file.DurableFile;
+import io.quorummq.node.restore.RestoredUsers;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -33,7 +34,9 @@ record ClusterMetadata(
                 .store());
         var applied = new AppliedConfiguration(files, home.configurationFiles(), node.configuration());
         var level = new ReplicatedFeatureLevel(files, ReplicatedFeatureLevel.OWN);
-        var credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));
+        var isRestored = new RestoredUsers(home).isMarked();
+        var credentials = new ClusterCredentials(
+                files, new DurableFile(home.credentials()), () -> isRestored || applied.hasPermissions());
         var layout = new ReplicatedLayout(files, new DurableFile(home.data().resolve("layout")));
         var hasExternalLogins = NodeLogins.settingsOf(node.configuration()).isEnabled();
         var users = new UserMigration(home, node.random(), hasExternalLogins).users();

@@ -11,6 +11,7 @@ import io.quorummq.control.backup.BackupProgress;
 import io.quorummq.control.configuration.ArtemisNodeSettings;
 import io.quorummq.control.configuration.LiveConfiguration;
 import io.quorummq.control.configuration.PendingChanges;
+import io.quorummq.control.credential.AccessMigration;
 import io.quorummq.control.credential.CredentialCommandHandler;
 import io.quorummq.control.credential.CredentialMonitor;
 import io.quorummq.control.credential.LoginMoveCheck;
@@ -242,6 +243,7 @@ final class NodeAssembly {
                 credentialCommands(),
                 new LoginMoveCheck(shards, layout, level),
                 new CredentialMonitor(metadata.credentials(), shards),
+                new AccessMigration(self, metadata.credentials(), level, shards, peers),
                 new TransferHandler(peers, node.scheduler()),
                 balancer,
                 management.firstElection(),
@@ -395,7 +397,6 @@ final class NodeAssembly {
         return new CredentialCommandHandler(
                 metadata.credentials(),
                 metadata.level(),
-                metadata.applied()::hasPermissions,
                 new LoginMoveCheck(shards, metadata.layout(), metadata.level()),
                 management.propagation());
     }

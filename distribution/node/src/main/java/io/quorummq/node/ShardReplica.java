@@ -205,9 +205,6 @@ final class ShardReplica implements ManagedReplica {
                     .get();
         }
         shared.metadata().initializer().prepare(files);
-        if (shared.metadata().applied().hasPermissions()) {
-            shared.metadata().credentials().warnAboutUnrestrictedCredentials();
-        }
     }
 
     /** A data shard exists only at the level that has shards, whatever this node's replica of shard 0 has applied. */

@@ -103,7 +103,7 @@ final class ConfigFileEncodingTest {
 
         assertThat(ClusterConfiguration.read(home.cluster())).isEqualTo(cluster);
         assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
-                .containsExactly(new Credential("AKIDmine", "keyOfTheTestUser"));
+                .containsExactly(new Credential("AKIDmine", "keyOfTheTestUser").withFullAccess());
     }
 
     private List<?> acceptors() {

@@ -7,6 +7,7 @@ import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialException;
 import io.quorummq.definitions.User;
 import io.quorummq.definitions.UserRegistry;
 import java.io.IOException;
@@ -63,7 +64,8 @@ public final class CredentialCommand implements Runnable {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Add a credential and print it. Only CMQ SDKs need an ID that begins with AKID.")
+            description =
+                    "Add a credential and print it. Grant it access with --send, --consume or --role. Only CMQ SDKs need an ID that begins with AKID.")
     void add(
             @Mixin ClusterOptions cluster,
             @Parameters(arity = "0..1", paramLabel = "SECRET_ID", description = "Secret ID; generated if omitted")
@@ -95,7 +97,10 @@ public final class CredentialCommand implements Runnable {
                 .withTenant(tenant)
                 .withNear(Optional.ofNullable(near).orElse(""));
         var roles = access.roles();
-        added = roles == null ? added : added.withRoles(roles);
+        if (roles == null) {
+            throw CredentialException.noGrant(added.secretId());
+        }
+        added = added.withRoles(roles);
         users(cluster).add(added);
         if (isJson) {
             JsonPrinter.print(out(), members(User.of(added), true));
@@ -132,10 +137,7 @@ public final class CredentialCommand implements Runnable {
             if (isWithKeys) {
                 line.append(' ').append(credential.keys().get(0));
             }
-            var roles = credential.roles();
-            if (roles != null) {
-                line.append(" roles=").append(String.join(",", roles));
-            }
+            line.append(" roles=").append(String.join(",", credential.roles()));
             if (!credential.isOfDefaultTenant()) {
                 line.append(" tenant=").append(credential.tenant());
             }

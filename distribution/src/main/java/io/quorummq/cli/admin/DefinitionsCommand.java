@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -156,6 +157,12 @@ public final class DefinitionsCommand implements Runnable {
                             description = "Grant the role quorummq-admin to all users that have it in the file")
                     boolean grantsAdmin,
             @Option(
+                            names = "--default-role",
+                            paramLabel = "ROLE",
+                            description = "Role of the new users for which the file names no roles")
+                    @Nullable
+                    String defaultRole,
+            @Option(
                             names = "--yes",
                             description =
                                     "Also apply attributes that would expire existing messages, and delete without asking")
@@ -172,6 +179,7 @@ public final class DefinitionsCommand implements Runnable {
                     yes,
                     deletes,
                     grantsAdmin,
+                    defaultRole == null ? List.of() : List.of(defaultRole),
                     warning -> spec.commandLine().getErr().println(Terminal.printable(warning)));
             var changes = DefinitionsImport.plan(client, wanted, options, isWithoutUsers ? null : users(), random);
             if (!isDry) {

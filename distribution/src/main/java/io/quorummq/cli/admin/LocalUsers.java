@@ -11,6 +11,7 @@ import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
@@ -62,15 +63,14 @@ final class LocalUsers {
             if (added.target() != null) {
                 throw nearNeedsCluster();
             }
-            var hasPermissions = enforcesRoles();
-            Credential.requireAssignable(added.roles(), hasPermissions);
-            file.add(added.roles() == null && hasPermissions ? added.withRoles(List.of()) : added);
+            AddressRole.requireValid(added.roles());
+            file.add(added);
         }
 
         @Override
         public void change(String secretId, CredentialChange change) {
             if (change.roles() != null) {
-                Credential.requireAssignable(change.roles(), enforcesRoles());
+                AddressRole.requireValid(change.roles());
             }
             if (change.near() != null) {
                 throw nearNeedsCluster();

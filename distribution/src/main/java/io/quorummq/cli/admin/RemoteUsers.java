@@ -50,7 +50,7 @@ record RemoteUsers(RestClient rest) implements UserRegistry {
                 row.text("tenant"),
                 row.members().get("roles") instanceof List<?> roles
                         ? roles.stream().map(String::valueOf).toList()
-                        : null,
+                        : List.of(Credential.FULL_ACCESS), // Earlier releases omit this role.
                 Optional.of(row.text("near")).filter(near -> !near.isEmpty()),
                 row.number("keys") > 1,
                 List.of());
@@ -76,7 +76,7 @@ record RemoteUsers(RestClient rest) implements UserRegistry {
     public void add(Credential added) {
         var members =
                 new HashMap<String, Object>(Map.of("tenant", added.tenant().value(), "secretKey", added.secretKey()));
-        Optional.ofNullable(added.roles()).ifPresent(roles -> members.put("roles", List.copyOf(roles)));
+        members.put("roles", List.copyOf(added.roles()));
         added.near().ifPresent(near -> members.put("near", near));
         write("PUT", added.secretId(), members);
     }

@@ -13,20 +13,20 @@ final class RoleOptions {
     @Option(
             names = "--role",
             paramLabel = "ROLE",
-            description = "Role to assign (repeatable); <security-settings> in broker.xml grants permissions to"
-                    + " roles, and " + Credential.ADMINISTRATOR + " has all permissions")
+            description = "Role to assign (repeatable): " + Credential.VIEWER + ", " + Credential.FULL_ACCESS + ", "
+                    + Credential.ADMINISTRATOR + " or a role of <security-settings>")
     private List<String> named = new ArrayList<>();
 
     @Option(
             names = "--send",
             paramLabel = "ADDRESS",
-            description = "Restrict the credential, and let it send to this queue, topic or pattern (repeatable)")
+            description = "Let the credential send to this queue, topic or pattern (repeatable)")
     private List<String> send = new ArrayList<>();
 
     @Option(
             names = "--consume",
             paramLabel = "ADDRESS",
-            description = "Restrict the credential, and let it consume from this queue, topic or pattern, such as"
+            description = "Let the credential consume from this queue, topic or pattern, such as"
                     + " 'billing.#' (repeatable)")
     private List<String> consume = new ArrayList<>();
 

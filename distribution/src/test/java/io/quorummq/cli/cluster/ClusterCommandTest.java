@@ -316,10 +316,10 @@ final class ClusterCommandTest {
 
     @Test
     void credentialCommandsUseFileBeforeFirstStart() {
-        assertThat(run("credential", "add", "jms")).isZero();
+        assertThat(run("credential", "add", "jms", "--role=amq")).isZero();
         assertThat(run("credential", "list")).isZero();
 
-        assertThat(out.toString()).endsWith("AKIDseed\njms\n");
+        assertThat(out.toString()).endsWith("AKIDseed roles=\njms roles=amq\n");
         assertThat(nodes.requests()).isEmpty();
     }
 
@@ -330,31 +330,27 @@ final class ClusterCommandTest {
         nodes.at(N1, request -> switch (request.command()) {
             case "credential-list" ->
                 JsonCodec.bytes(CredentialListing.of(List.of(new Credential("AKIDcluster", "k"))));
-            case "credential-add" -> throw new PeerRejectedException("credential jms exists already");
+            case "credential-add-with-roles" -> throw new PeerRejectedException("credential jms exists already");
             default -> DONE;
         });
 
         assertThat(run("credential", "list", "--keys")).isZero();
         assertThat(run("credential", "remove", "old")).isZero();
-        assertThat(out).hasToString("AKIDcluster k\nRemoved old\n");
-        assertThat(run("credential", "add", "jms")).isEqualTo(2);
+        assertThat(out).hasToString("AKIDcluster k roles=\nRemoved old\n");
+        assertThat(run("credential", "add", "jms", "--role=amq")).isEqualTo(2);
         assertThat(err).hasToString("quorummq: credential jms exists already\n");
         assertThat(nodes.requests().get(2).arguments().get("secretKey")).hasSize(32);
     }
 
     @Test
-    void assigningRolesRequiresSecuritySettings() throws IOException {
-        assertThat(run("credential", "add", "jms", "--secret-key=keyOfTheTestUser", "--role=amq"))
+    void addingAUserRequiresAGrant() {
+        assertThat(run("credential", "add", "jms", "--secret-key=keyOfTheTestUser"))
                 .isEqualTo(2);
-        assertThat(err.toString()).contains("broker.xml has no <security-settings>");
+        assertThat(err.toString()).contains("user jms needs a grant");
 
-        Files.writeString(
-                home.brokerXml(),
-                brokerXml("<security-settings><security-setting match='#'><permission type='send' roles='amq'/>"
-                        + "</security-setting></security-settings>"));
         assertThat(run("credential", "add", "jms", "--secret-key=keyOfTheTestUser", "--role=amq", "--role=ops"))
                 .isZero();
-        assertThat(run("credential", "add", "nobody", "--secret-key=keyOfTheTestUser"))
+        assertThat(run("credential", "add", "nobody", "--secret-key=keyOfTheTestUser", "--role="))
                 .isZero();
         assertThat(run("credential", "set", "jms", "--role=ops", "--secret-key=secondKeyOfTheUser"))
                 .isZero();
@@ -362,10 +358,10 @@ final class ClusterCommandTest {
         assertThat(run("credential", "list", "--keys")).isZero();
 
         assertThat(out.toString()).endsWith("""
-                AKIDseed
+                AKIDseed roles=
                 jms roles=ops older-key=valid
                 nobody roles=
-                AKIDseed seed
+                AKIDseed seed roles=
                 jms secondKeyOfTheUser roles=ops older-key=keyOfTheTestUser
                 nobody keyOfTheTestUser roles=
                 """);
@@ -382,7 +378,7 @@ final class ClusterCommandTest {
                 .isZero();
 
         assertThat(run("credential", "list", "--keys")).isZero();
-        assertThat(out.toString()).endsWith("AKIDseed thirdKeyOfTheUser older-key=secondKeyOfTheUser\n");
+        assertThat(out.toString()).endsWith("AKIDseed thirdKeyOfTheUser roles= older-key=secondKeyOfTheUser\n");
     }
 
     @Test

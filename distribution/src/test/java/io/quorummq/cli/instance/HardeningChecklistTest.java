@@ -100,7 +100,11 @@ final class HardeningChecklistTest {
             case BROKER_TLS -> () -> addConnector("tcp://other.example:61617?sslEnabled=true;trustAll=true");
             case PUSH_NETWORKS ->
                 () -> brokerXml.replace("push.allowed.networks:", "push.allowed.networks:127.0.0.0/8");
-            case PERMISSIONS -> () -> brokerXml.replace("<security-settings><.*</security-settings>", "");
+            case PERMISSIONS ->
+                () -> {
+                    brokerXml.replace("<security-settings><.*</security-settings>", "");
+                    addCredential("shop 0123456789abcdef roles=shop");
+                };
             case CREDENTIAL_ROLES -> () -> addCredential("old 0123456789abcdef");
             case KEY_LENGTH -> () -> addCredential("weak 0123456789abcde roles=shop");
             case KEY_ROTATION -> () -> addCredential("two 0123456789abcdef roles=shop older-key=fedcba9876543210");

@@ -147,7 +147,14 @@ final class MessagePolicyIT {
 
     @Test
     void replyToTemporaryQueueOfAnotherShardIsCheckedOnce() throws Exception {
-        cluster.command("credential", "add", "AKIDnear", "--secret-key=secretKeyNearThere", "--near", "there");
+        cluster.command(
+                "credential",
+                "add",
+                "AKIDnear",
+                "--secret-key=secretKeyNearThere",
+                "--near",
+                "there",
+                "--role=quorummq-full-access");
         try (var requester = cluster.amqp("n1", new Credential("AKIDnear", "secretKeyNearThere"));
                 var replier = cluster.amqp("n1", ShardedCluster.OPERATOR)) {
             var receiving = requester.createSession();

@@ -87,7 +87,14 @@ final class ShardRecoveryTest {
             var queues = new Queues(cluster);
             queues.create("here", "there");
             SpreadTenant.splitOff(cluster, "default", "there");
-            cluster.command("credential", "add", "AKIDnear", "--secret-key=secretKeyNearThere", "--near", "there");
+            cluster.command(
+                    "credential",
+                    "add",
+                    "AKIDnear",
+                    "--secret-key=secretKeyNearThere",
+                    "--near",
+                    "there",
+                    "--role=quorummq-full-access");
             var near = new Queues(cluster, "n1", new Credential("AKIDnear", "secretKeyNearThere"));
             queues.send("there", List.of("backed up"));
             cluster.command("backup", backup);
@@ -182,7 +189,13 @@ final class ShardRecoveryTest {
 
     static Queues createTenant(ShardedCluster cluster, String name) {
         cluster.command("tenant", "create", name, "--shard=1");
-        cluster.command("credential", "add", "AKID" + name, "--secret-key=keyOfTheTestUser", "--tenant=" + name);
+        cluster.command(
+                "credential",
+                "add",
+                "AKID" + name,
+                "--secret-key=keyOfTheTestUser",
+                "--tenant=" + name,
+                "--role=quorummq-full-access");
         return new Queues(cluster, "n1", new Credential("AKID" + name, "keyOfTheTestUser"));
     }
 

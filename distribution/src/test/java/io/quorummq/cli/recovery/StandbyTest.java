@@ -46,7 +46,12 @@ final class StandbyTest {
             primary.command("shard", "split", "--tenant", "default", "--prefix", "there", "--spread", "--yes");
             primary.command("cluster", "transfer", "n2");
             queues.count("there");
-            primary.command("credential", "add", "AKIDlater", "--secret-key=secretKeyAddedLater");
+            primary.command(
+                    "credential",
+                    "add",
+                    "AKIDlater",
+                    "--secret-key=secretKeyAddedLater",
+                    "--role=quorummq-full-access");
             queues.forward("there", List.of("forwarded"));
             queues.send("leased", List.of("leased"));
             String handle;

@@ -34,7 +34,13 @@ final class TenantRepairTest {
                                     + StorageFinder.class.getName().replace("$", "\\$") + "'/>$0");
             cluster.start("n1");
             cluster.command("tenant", "create", "acme", "--shard=1");
-            cluster.command("credential", "add", "AKIDacme", "--secret-key=keyOfTheTestUser", "--tenant=acme");
+            cluster.command(
+                    "credential",
+                    "add",
+                    "AKIDacme",
+                    "--secret-key=keyOfTheTestUser",
+                    "--tenant=acme",
+                    "--role=quorummq-full-access");
             var queues = new Queues(cluster, "n1", new Credential("AKIDacme", "keyOfTheTestUser"));
             queues.create("orders");
             queues.send("orders", List.of("kept"));

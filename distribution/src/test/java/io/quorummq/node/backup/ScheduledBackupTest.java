@@ -36,7 +36,13 @@ final class ScheduledBackupTest {
         try (var cluster = create()) {
             cluster.start(NODES.toArray(String[]::new));
             cluster.command("tenant", "create", "acme", "--shard=1");
-            cluster.command("credential", "add", ACME.secretId(), "--secret-key=keyOfTheTestUser", "--tenant=acme");
+            cluster.command(
+                    "credential",
+                    "add",
+                    ACME.secretId(),
+                    "--secret-key=keyOfTheTestUser",
+                    "--tenant=acme",
+                    "--role=quorummq-full-access");
             try (var connection = cluster.amqp("n1", ACME)) {
                 var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
                 session.createProducer(session.createQueue("acme.orders")).send(session.createTextMessage("saved"));

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 
 /** Manages the shards of a local test cluster and places tenants on them, with the commands that an operator uses. */
 public final class LocalShards {
+    private static final String FULL_ACCESS = "--role=" + Credential.FULL_ACCESS;
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
     private static final int ATTEMPTS_MAX = 3;
 
@@ -36,7 +37,13 @@ public final class LocalShards {
             throw new ClusterFailure("failed to create tenant " + name + " on shard " + shard + ": " + e.getCause());
         }
         var login = Credential.generate(random).withTenant(name);
-        run("credential", "add", login.secretId(), "--secret-key=" + login.secretKey(), "--tenant=" + name);
+        run(
+                "credential",
+                "add",
+                login.secretId(),
+                "--secret-key=" + login.secretKey(),
+                "--tenant=" + name,
+                FULL_ACCESS);
         return login;
     }
 
@@ -49,7 +56,8 @@ public final class LocalShards {
                 login.secretId(),
                 "--secret-key=" + login.secretKey(),
                 "--tenant=" + tenant,
-                "--near=" + name);
+                "--near=" + name,
+                FULL_ACCESS);
         return login;
     }
 

@@ -37,7 +37,7 @@ public final class EngineFixture {
     /** Like {@link #PAGED}, but a last-value queue, which has no gate. */
     static final String PAGED_LAST_VALUES = "paged-last-values";
 
-    static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests");
+    static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests").withFullAccess();
     private static final UUID GROUP = new UUID(0x6a2c_91d4_55e7_4b03L, 0x8f11_2d3e_4a5b_6c7dL);
 
     static {

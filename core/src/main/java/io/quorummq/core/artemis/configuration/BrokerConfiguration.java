@@ -415,7 +415,7 @@ public final class BrokerConfiguration {
         return properties.clusterWide();
     }
 
-    /** Returns whether the file has {@code <security-settings>}. Without them, every credential has all permissions. */
+    /** Returns whether the file has {@code <security-settings>}. Without them, only built-in roles grant access. */
     public boolean hasPermissions() {
         return AuthorizationPolicy.areConfiguredIn(artemis);
     }

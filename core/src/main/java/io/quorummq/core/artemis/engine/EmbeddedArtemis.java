@@ -172,7 +172,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server, security.owners(), context.totals(), limits.queues(), queues.deferred(), unreadable);
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
         var delivery = new DeliverySettings(server, context.level(), unreadable);
-        var lists = new CatalogLists(server, accounts, authorization::isEnforced);
+        var lists = new CatalogLists(server, accounts);
         security.owners().afterChange(lists::invalidate);
         return List.of(
                 limits,
@@ -222,7 +222,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         server::transitDirectory,
                         settings.checksRemoteSends()),
                 new ForeignAddressGuard(server, security.owners()),
-                new ConfigurationReloader(server, context, authorization, configuration));
+                new ConfigurationReloader(server, context, configuration));
     }
 
     private ConsumerTracker consumerTracker(TenantEngine tenants) {

@@ -5,7 +5,6 @@ import io.quorummq.core.ListCache;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.credential.Credentials;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -23,14 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogLists implements EnginePart, ActiveMQServerAddressPlugin, ActiveMQServerBindingPlugin {
     private final ActiveMQServer server;
     private final Credentials accounts;
-    private final BooleanSupplier arePermissionsEnforced;
     private final ListCache permanent = new ListCache();
     private final ListCache withTemporary = new ListCache();
 
-    public CatalogLists(ActiveMQServer server, Credentials accounts, BooleanSupplier arePermissionsEnforced) {
+    public CatalogLists(ActiveMQServer server, Credentials accounts) {
         this.server = server;
         this.accounts = accounts;
-        this.arePermissionsEnforced = arePermissionsEnforced;
     }
 
     @Override
@@ -44,8 +41,7 @@ public final class CatalogLists implements EnginePart, ActiveMQServerAddressPlug
         if (!server.getConfiguration().getSecuritySettingPlugins().isEmpty()) {
             return new ListCache();
         }
-        return (includeTemporary ? withTemporary : permanent)
-                .within(List.of(account, accounts.find(account), arePermissionsEnforced.getAsBoolean()));
+        return (includeTemporary ? withTemporary : permanent).within(List.of(account, accounts.find(account)));
     }
 
     /** Discards all lists. */

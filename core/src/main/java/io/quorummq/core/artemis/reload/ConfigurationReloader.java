@@ -5,8 +5,8 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.OpenWireDefaults;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.queue.EngineContext;
-import io.quorummq.core.artemis.security.AuthorizationPolicy;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
+import io.quorummq.core.credential.Credential;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.artemis.core.config.Configuration;
@@ -20,7 +20,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 public final class ConfigurationReloader implements EnginePart {
     private final ActiveMQServer server;
     private final EngineContext context;
-    private final AuthorizationPolicy policy;
     private final BrokerConfiguration initial;
     private final SettingsRepositories repositories;
     private volatile long revision;
@@ -31,11 +30,9 @@ public final class ConfigurationReloader implements EnginePart {
      *
      * @param initial the configuration with which the engine starts
      */
-    public ConfigurationReloader(
-            ActiveMQServer server, EngineContext context, AuthorizationPolicy policy, BrokerConfiguration initial) {
+    public ConfigurationReloader(ActiveMQServer server, EngineContext context, BrokerConfiguration initial) {
         this.server = server;
         this.context = context;
-        this.policy = policy;
         this.initial = initial;
         this.repositories = new SettingsRepositories(server);
         this.revision = initial.revision();
@@ -84,13 +81,14 @@ public final class ConfigurationReloader implements EnginePart {
         var risks = new ArrayList<>(queues.risks());
         var warnings = new ArrayList<>(repositories.overriddenIn(next));
         warnings.addAll(queues.keptSince(server.getConfiguration()));
-        var willEnforce = initial.hasSecurityPlugin() || configuration.hasPermissions();
-        if (policy.isEnforced() && !willEnforce) {
-            risks.add(
-                    "all security settings are removed, so every credential may do everything unless it has an address role");
-        } else if (!policy.isEnforced() && willEnforce) {
-            warnings.add("the existing credentials keep all permissions until they are given roles with 'quorummq"
-                    + " credential set ID --role ROLE'");
+        if (!initial.hasSecurityPlugin()) {
+            var hasSettings = !server.getConfiguration().getSecurityRoles().isEmpty();
+            if (hasSettings && !configuration.hasPermissions()) {
+                risks.add("all security settings are removed, so only built-in roles grant access");
+            } else if (!hasSettings && configuration.hasPermissions()) {
+                warnings.add("the credentials with the role " + Credential.FULL_ACCESS + " keep all permissions until"
+                        + " it is replaced with 'quorummq credential set ID --role ROLE'");
+            }
         }
         return new ReloadPreview(faults, risks, warnings);
     }
@@ -106,10 +104,9 @@ public final class ConfigurationReloader implements EnginePart {
         if (configuration.revision() <= revision) {
             return;
         }
-        var hasPermissions = configuration.hasPermissions();
         var next = ownPartOf(configuration);
         if (!initial.hasSecurityPlugin()) {
-            replacePermissions(next, hasPermissions);
+            replacePermissions(next);
         }
         var running = server.getConfiguration();
         var steps = new FailureCollector();
@@ -138,16 +135,11 @@ public final class ConfigurationReloader implements EnginePart {
         return next;
     }
 
-    private void replacePermissions(Configuration next, boolean areEnforced) throws Exception {
-        var affectsConsumers = areEnforced != policy.isEnforced()
-                || !next.getSecurityRoles().equals(server.getConfiguration().getSecurityRoles());
-        // Permissions are never enforced against an empty set of settings, which would deny everything.
-        if (!areEnforced) {
-            policy.enforce(false);
-        }
+    private void replacePermissions(Configuration next) throws Exception {
+        var affectsConsumers =
+                !next.getSecurityRoles().equals(server.getConfiguration().getSecurityRoles());
         repositories.replaceSecuritySettings(next);
-        policy.enforce(areEnforced);
-        if (areEnforced && affectsConsumers) {
+        if (affectsConsumers) {
             new UnauthorizedConsumerCloser(server).closeAll();
             // The callers of waiting receives are not known here. Each repeats its request, which is checked again.
             context.queues().loaded().forEach(queue -> queue.receiver().endWaitingRequests());

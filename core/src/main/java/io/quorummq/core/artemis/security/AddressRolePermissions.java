@@ -118,12 +118,10 @@ record AddressRolePermissions(Supplier<ActiveMQServer> server) {
     }
 
     private boolean has(Credential user, AddressRole kind, String address) {
-        var roles = user.roles();
         var tenant = user.tenant();
-        return roles != null
-                && roles.stream()
-                        .flatMap(role -> kind.patternIn(role).stream())
-                        .anyMatch(pattern -> covers(tenant.addressOf(tenant.nameOf(pattern)), address));
+        return user.roles().stream()
+                .flatMap(role -> kind.patternIn(role).stream())
+                .anyMatch(pattern -> covers(tenant.addressOf(tenant.nameOf(pattern)), address));
     }
 
     private boolean covers(String pattern, String address) {

@@ -23,8 +23,8 @@ import org.apache.activemq.artemis.utils.SecurityFormatter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates {@code <security-settings>} as Artemis does, and adds the checks that Artemis omits. Without such settings,
- * a built-in credential has all permissions unless it has an address role.
+ * Evaluates {@code <security-settings>} as Artemis does, and adds the checks that Artemis omits. Whatever no role of a
+ * credential grants is denied.
  */
 public final class AuthorizationPolicy {
     /**
@@ -41,7 +41,6 @@ public final class AuthorizationPolicy {
     private final Supplier<ActiveMQServer> server;
     private final TemporaryQueueExemption temporaryQueues;
     private final AddressRolePermissions addressRoles;
-    private volatile boolean areSet;
 
     /**
      * Creates the permissions for a configuration.
@@ -52,7 +51,6 @@ public final class AuthorizationPolicy {
     public AuthorizationPolicy(Configuration configuration, int shard, Supplier<ActiveMQServer> server) {
         this.owners = new TenantResolver(shard, configuration);
         this.boundary = new ShardBoundary(owners, configuration);
-        this.areSet = areConfiguredIn(configuration);
         this.server = server;
         this.addressRoles = new AddressRolePermissions(server);
         this.temporaryQueues = new TemporaryQueueExemption(server);
@@ -63,16 +61,6 @@ public final class AuthorizationPolicy {
         // Plugins come first, because getSecurityRoles makes them contact their servers.
         return !configuration.getSecuritySettingPlugins().isEmpty()
                 || !configuration.getSecurityRoles().isEmpty();
-    }
-
-    /** Returns whether the engine currently has security settings. */
-    public boolean isEnforced() {
-        return areSet;
-    }
-
-    /** Records that a reload has added the first security settings or removed the last. */
-    public void enforce(boolean areConfigured) {
-        areSet = areConfigured;
     }
 
     /**
@@ -95,7 +83,7 @@ public final class AuthorizationPolicy {
      * credential.
      */
     boolean isOnlyExempt(Credential credential, CheckType permission, String address) {
-        return credential.isRestricted(areSet)
+        return !credential.isUnlimited()
                 && temporaryQueues.exempt(credential, permission, address, null)
                 && !rolesAllow(credential, permission, address)
                 && !addressRoles.allow(credential, permission, address, null);
@@ -121,7 +109,7 @@ public final class AuthorizationPolicy {
     }
 
     private boolean rolesAllow(Credential credential, Set<Role> granted, CheckType permission, String address) {
-        if (!credential.isRestricted(areSet)) {
+        if (credential.isUnlimited()) {
             return true;
         }
         if (address.startsWith(BETWEEN_BROKERS)) {
@@ -132,7 +120,7 @@ public final class AuthorizationPolicy {
 
     /** Works like {@link #allow}, but looks up the security setting for the address. */
     boolean allow(Credential credential, CheckType permission, SimpleString address) {
-        return !credential.isRestricted(areSet)
+        return credential.isUnlimited()
                 ? isVisibleTo(credential, address.toString())
                 : allow(
                         credential,
@@ -148,7 +136,7 @@ public final class AuthorizationPolicy {
      */
     boolean allow(Credential credential, CheckType permission, SimpleString address, @Nullable SimpleString queue) {
         if (queue == null
-                || !credential.isRestricted(areSet)
+                || credential.isUnlimited()
                 || permission == CheckType.CREATE_ADDRESS
                 || permission == CheckType.DELETE_ADDRESS) {
             return allow(credential, permission, address);
@@ -214,12 +202,9 @@ public final class AuthorizationPolicy {
     }
 
     private static boolean isGranted(Credential credential, Set<Role> granted, CheckType permission) {
-        var roles = credential.roles();
-        if (roles != null) {
-            for (var role : granted) {
-                if (permission.hasRole(role) && roles.contains(role.getName())) {
-                    return true;
-                }
+        for (var role : granted) {
+            if (permission.hasRole(role) && credential.roles().contains(role.getName())) {
+                return true;
             }
         }
         return false;

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -44,8 +43,8 @@ final class EngineAccounts implements Credentials {
         if (other.allowsAllOf(one)) {
             return one;
         }
-        var roles = new HashSet<>(Objects.requireNonNull(one.roles()));
-        roles.retainAll(Objects.requireNonNull(other.roles()));
+        var roles = new HashSet<>(one.roles());
+        roles.retainAll(other.roles());
         return one.withRoles(roles);
     }
 

@@ -68,7 +68,7 @@ import org.awaitility.Awaitility;
 
 /** A real engine for tests, with files in a temporary directory and an acceptor on a free port. */
 public final class TestEngine implements AutoCloseable {
-    public static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests");
+    public static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests").withFullAccess();
     public static final QueueName ORDERS = new QueueName("orders");
 
     public static final String PAGING = "<max-size-bytes>0</max-size-bytes><page-size-bytes>1M</page-size-bytes>";

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * login succeeds only if it is routed there.
  */
 public final class TwoShardGateways implements LoginRouting, AutoCloseable {
-    public static final Credential BOB = new Credential("AKIDbob", "secretKeyOfBob");
+    public static final Credential BOB = new Credential("AKIDbob", "secretKeyOfBob").withFullAccess();
     public static final String BOB_CONNECT = "CONNECT\naccept-version:1.2\nhost:test\nlogin:%s\npasscode:%s\n\n\0"
             .formatted(BOB.secretId(), BOB.secretKey());
 

@@ -322,7 +322,10 @@ final class UnreadableDefinitionsTest {
         for (var tenant : List.of("acme", "other")) {
             now(tenants().create(new Tenant(new TenantName(tenant), Map.of())));
         }
-        engine.credentials().put("AKIDown", new Credential("AKIDown", "secret").withTenant(name.value()));
+        engine.credentials()
+                .put(
+                        "AKIDown",
+                        new Credential("AKIDown", "secret").withFullAccess().withTenant(name.value()));
         var operator = TestEngine.CREDENTIAL.secretId();
         var address = name.addressOf("declared");
         engine.restart(xml -> xml.replace(

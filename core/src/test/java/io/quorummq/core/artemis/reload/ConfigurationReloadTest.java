@@ -119,8 +119,7 @@ final class ConfigurationReloadTest {
 
             assertThat(now(waiting)).isEmpty();
             assertThat(engine.preview(xml -> xml).risks())
-                    .containsExactly(
-                            "all security settings are removed, so every credential may do everything unless it has an address role");
+                    .containsExactly("all security settings are removed, so only built-in roles grant access");
         }
     }
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests authentication with real clients and a real broker that uses QuorumMQ's credentials. */
 @Timeout(60)
 final class ClientLoginTest {
-    private static final Credential KNOWN = new Credential("AKIDknown", "the-right-key");
+    private static final Credential KNOWN = new Credential("AKIDknown", "the-right-key").withFullAccess();
 
     private final Map<String, Credential> credentials = new ConcurrentHashMap<>(Map.of(KNOWN.secretId(), KNOWN));
     private SecuredBroker broker;
@@ -138,7 +138,7 @@ final class ClientLoginTest {
     @ParameterizedTest
     @EnumSource
     void onlyConnectionsOfRemovedCredentialAreClosed(JmsClient client) throws JMSException {
-        credentials.put("other", new Credential("other", "other-key"));
+        credentials.put("other", new Credential("other", "other-key").withFullAccess());
         try (var removed = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key");
                 var other = client.factory(broker.port()).createConnection("other", "other-key");
                 var otherSession = other.createSession(Session.AUTO_ACKNOWLEDGE)) {
@@ -200,7 +200,7 @@ final class ClientLoginTest {
     void addedCredentialWorksImmediatelyAfterFailedLogin(JmsClient client) throws JMSException {
         assertRejected(() -> connect(client, "late", "late-key"));
 
-        credentials.put("late", new Credential("late", "late-key"));
+        credentials.put("late", new Credential("late", "late-key").withFullAccess());
 
         connect(client, "late", "late-key");
     }
@@ -213,7 +213,7 @@ final class ClientLoginTest {
             var producer = session.createProducer(session.createQueue("q"));
             producer.send(session.createTextMessage("before"));
 
-            credentials.put("AKIDknown", new Credential("AKIDknown", "a-new-key"));
+            credentials.put("AKIDknown", new Credential("AKIDknown", "a-new-key").withFullAccess());
 
             assertThatThrownBy(() -> producer.send(session.createTextMessage("after")))
                     .isInstanceOf(JMSException.class);
@@ -297,7 +297,7 @@ final class ClientLoginTest {
     @Test
     void scramSecretOfRemovedCredentialIsForgotten() {
         var secrets = broker.securityManager().scramSecrets();
-        credentials.put("other", new Credential("other", "other-key"));
+        credentials.put("other", new Credential("other", "other-key").withFullAccess());
         var first = secrets.of("AKIDknown");
         credentials.remove("AKIDknown");
 

@@ -38,7 +38,7 @@ final class FailedLoginsTest {
         }
     };
     private final CredentialSecurityManager securityManager = new CredentialSecurityManager(
-            secretId -> Optional.of(new Credential("known", "the-right-key"))
+            secretId -> Optional.of(new Credential("known", "the-right-key").withFullAccess())
                     .filter(known -> known.secretId().equals(secretId)),
             new AuthorizationPolicy(new ConfigurationImpl(), 0, () -> null),
             now::get,

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests logins with hand-written bytes, for STOMP, MQTT, and AMQP exchanges that no conforming client would send. */
 @Timeout(60)
 final class RawLoginTest {
-    private static final Credential KNOWN = new Credential("AKIDknown", "the-right-key");
+    private static final Credential KNOWN = new Credential("AKIDknown", "the-right-key").withFullAccess();
     private static final String AMQP = "AMQP\0\1\0\0";
     private static final String AMQP_SASL = "AMQP\3\1\0\0";
     private static final int SASL_OUTCOME = 0x44;

@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how a shard remembers which logins consume which names. */
 final class ConsumerTrackerTest {
     private static final TenantName ACME = new TenantName("acme");
-    private static final Credential APP = new Credential("app", "key").withTenant("acme");
+    private static final Credential APP =
+            new Credential("app", "key").withFullAccess().withTenant("acme");
     private static final String OPERATOR = TestEngine.CREDENTIAL.secretId();
 
     private final SettableClock clock = new SettableClock();

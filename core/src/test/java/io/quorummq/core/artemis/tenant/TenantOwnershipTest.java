@@ -48,8 +48,10 @@ import org.junit.jupiter.api.io.TempDir;
 class TenantOwnershipTest {
     private static final TenantName NEAR = new TenantName("near");
     private static final TenantName FAR = new TenantName("far");
-    private static final Credential OF_NEAR = new Credential("AKIDnear", "secret").withTenant("near");
-    private static final Credential OF_FAR = new Credential("AKIDfar", "secret").withTenant("far");
+    private static final Credential OF_NEAR =
+            new Credential("AKIDnear", "secret").withFullAccess().withTenant("near");
+    private static final Credential OF_FAR =
+            new Credential("AKIDfar", "secret").withFullAccess().withTenant("far");
     private static final String OPERATOR = TestEngine.CREDENTIAL.secretId();
 
     private static final String DECLARATIONS = """
@@ -153,7 +155,7 @@ class TenantOwnershipTest {
 
     @Test
     void misroutedLoginLosesItsConnectionWithoutAnAuthenticationFailure() {
-        var notYetKnown = new Credential("AKIDnew", "secret");
+        var notYetKnown = new Credential("AKIDnew", "secret").withFullAccess();
         Map.of(first, List.of(OF_FAR), second, List.of(OF_NEAR, TestEngine.CREDENTIAL, notYetKnown))
                 .forEach((engine, users) -> users.forEach(user -> factories(engine)
                         .forEach(factory -> assertThatThrownBy(() -> logIn(factory, user))

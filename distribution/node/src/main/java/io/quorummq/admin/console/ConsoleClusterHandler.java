@@ -11,7 +11,6 @@ import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
 import io.quorummq.core.tenant.TenantName;
@@ -19,12 +18,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.eclipse.jetty.http.HttpStatus;
 
@@ -41,26 +36,19 @@ public final class ConsoleClusterHandler {
 
     private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
     private final ToIntFunction<TenantName> shardOf;
-    private final BooleanSupplier hasPermissions;
-    private final Supplier<Administrators> administrators;
     private final SecureRandom random;
 
     /**
      * Creates the handler for cluster calls.
      *
      * @param shardOf returns the number of the shard on which a tenant lives
-     * @param hasPermissions tells whether there are {@code <security-settings>}, which grant permissions to roles
      */
     public ConsoleClusterHandler(
             Function<ClusterRequest, CompletableFuture<byte[]>> cluster,
             ToIntFunction<TenantName> shardOf,
-            BooleanSupplier hasPermissions,
-            Supplier<Administrators> administrators,
             SecureRandom random) {
         this.cluster = cluster;
         this.shardOf = shardOf;
-        this.hasPermissions = hasPermissions;
-        this.administrators = administrators;
         this.random = random;
     }
 
@@ -77,49 +65,48 @@ public final class ConsoleClusterHandler {
 
     /** Returns the properties of a credential that the console may display. Keys are never included. */
     Map<String, Object> describe(Credential user) {
-        return describe(user, administrators.get());
-    }
-
-    private Map<String, Object> describe(Credential user, Administrators managers) {
         return Map.of(
                 "user",
                 user.secretId(),
                 "roles",
-                List.copyOf(Objects.requireNonNullElse(user.roles(), Set.of())),
+                List.copyOf(user.roles()),
                 "administrator",
                 user.hasFullAccess(),
                 "managesUsers",
-                managers.includeInConsole(user),
+                user.isAdministrator(),
                 "tenant",
                 user.tenant().value(),
                 "near",
                 user.near().orElse(""),
                 "unlimited",
-                !user.isRestricted(hasPermissions.getAsBoolean()),
+                user.isUnlimited(),
                 "keys",
                 user.keys().size());
     }
 
     CompletableFuture<byte[]> listUsers(Credential by) {
         return sendAsAdministrator(by, Call.of(AdminCommands.CREDENTIAL_LIST)).thenApply(answer -> {
-            var managers = administrators.get();
-            var users = answer.credentials().stream()
-                    .map(user -> describe(user, managers))
-                    .toList();
-            return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions.getAsBoolean()));
+            var users = answer.credentials().stream().map(this::describe).toList();
+            return Json.bytes(Map.of("userList", users));
         });
     }
 
     /** Creates a user. The response contains the generated key; the console never returns it again. */
     CompletableFuture<byte[]> addUser(Credential by, String user, String roles, String tenant) {
+        requireAdministrator(by);
+        if (roles.isEmpty()) {
+            throw new ConsoleException(
+                    HttpStatus.BAD_REQUEST_400,
+                    "A user needs a grant: name the addresses that it may send to or consume from, or a role such as "
+                            + Credential.FULL_ACCESS + " or " + Credential.VIEWER + ".");
+        }
         var made = Credential.generate(random);
         var id = user.isEmpty() ? made.secretId() : user;
-        var assigned = roles.isEmpty() ? null : roles;
         var call = tenant.isEmpty()
-                ? AdminCommands.addCredential(id, made.secretKey(), assigned)
+                ? AdminCommands.addCredential(id, made.secretKey(), roles)
                 : Call.of(
                         AdminCommands.CREDENTIAL_ADD_TO_TENANT,
-                        new AddTenantCredentialRequest(id, made.secretKey(), assigned, tenant, null));
+                        new AddTenantCredentialRequest(id, made.secretKey(), roles, tenant, null));
         return sendAsAdministrator(by, call)
                 .thenApply(added -> Json.bytes(Map.of("user", id, "key", made.secretKey())));
     }
@@ -146,7 +133,7 @@ public final class ConsoleClusterHandler {
 
     /** Transfers the leadership of a shard, and completes when the node is serving it. */
     CompletableFuture<byte[]> transferLeadership(Credential by, String node, String shard) {
-        requireFullAccess(by, "Transferring leadership");
+        require(by.isAdministrator(), by, "Transferring leadership", Credential.ADMINISTRATOR);
         if (!shard.matches("0|[1-9][0-9]{0,8}")) {
             throw new ConsoleException(
                     HttpStatus.BAD_REQUEST_400,
@@ -197,20 +184,22 @@ public final class ConsoleClusterHandler {
     }
 
     private <R> CompletableFuture<R> sendAsAdministrator(Credential by, Call<R> call) {
-        if (!administrators.get().includeInConsole(by)) {
-            throw denial(by, "Managing users");
-        }
+        requireAdministrator(by);
         return send(call.by(by.secretId() + " (console)"));
     }
 
-    private static void requireFullAccess(Credential by, String operation) {
-        if (!by.hasFullAccess()) {
-            throw denial(by, operation);
-        }
+    private static void requireAdministrator(Credential by) {
+        require(by.isAdministrator(), by, "Managing users", Credential.ADMINISTRATOR);
     }
 
-    private static ConsoleException denial(Credential by, String operation) {
-        return new ConsoleException(HttpStatus.FORBIDDEN_403, Administrators.denial(operation, by));
+    private static void requireFullAccess(Credential by, String operation) {
+        require(by.hasFullAccess(), by, operation, Credential.FULL_ACCESS);
+    }
+
+    private static void require(boolean isAllowed, Credential by, String operation, String role) {
+        if (!isAllowed) {
+            throw new ConsoleException(HttpStatus.FORBIDDEN_403, by.denial(operation, role));
+        }
     }
 
     private <R> CompletableFuture<R> send(Call<R> call) {

@@ -62,7 +62,7 @@ public final class HardeningCheck {
     /** Returns the IDs of the credentials that have all permissions, with the tenant if it is not the default. */
     public List<String> fullAccess() {
         return credentials.stream()
-                .filter(credential -> !credential.isRestricted(hasSettings))
+                .filter(Credential::isUnlimited)
                 .map(credential -> credential.secretId()
                         + (credential.tenant().isDefault() ? "" : " (tenant " + credential.tenant() + ")"))
                 .toList();
@@ -88,8 +88,9 @@ public final class HardeningCheck {
             case TRUSTED_PROXIES -> network.unrestrictedProxies();
             case BROKER_TLS -> network.unverifiedBrokers();
             case PUSH_NETWORKS -> network.sensitivePushTargets();
-            case PERMISSIONS -> when(!hasSettings && !usesOnlyAddressRoles(), "there are no <security-settings>");
-            case CREDENTIAL_ROLES -> credentials(credential -> credential.roles() == null, "has full access");
+            case PERMISSIONS -> credentials(this::hasUndefinedRole, "has a role that needs <security-settings>");
+            case CREDENTIAL_ROLES ->
+                credentials(credential -> credential.roles().contains(Credential.FULL_ACCESS), "has full access");
             case KEY_LENGTH -> credentials(HardeningCheck::hasShortKey, "has a shorter key");
             case KEY_ROTATION -> credentials(credential -> credential.olderKey() != null, "has two valid keys");
             case CLUSTER_USER -> when(new TrustSettings(configuration).hasClusterPassword(), "cluster-password is set");
@@ -108,12 +109,8 @@ public final class HardeningCheck {
         };
     }
 
-    /** Credentials without any roles are left to their own item. */
-    private boolean usesOnlyAddressRoles() {
-        var limited = credentials.stream()
-                .filter(credential -> !credential.isUnlimited())
-                .toList();
-        return !limited.isEmpty() && limited.stream().allMatch(Credential::hasAddressRole);
+    private boolean hasUndefinedRole(Credential credential) {
+        return !hasSettings && !credential.roles().stream().allMatch(Credential::isBuiltInRole);
     }
 
     private static Stream<String> when(boolean isViolated, String reason) {

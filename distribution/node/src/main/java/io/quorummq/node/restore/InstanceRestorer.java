@@ -115,6 +115,7 @@ public final class InstanceRestorer {
     /** Marks the node last, because without that mark it refuses to start with the restored files. */
     private void markRestored(BackupMetadata metadata) throws IOException {
         try {
+            new RestoredUsers(home).mark();
             var generation = Generation.ofIndex(
                     StoredBackup.summaryOf(new LocalDisk(filesOf(0))).position().index());
             for (var shard = 1; shard < metadata.shards().size(); shard++) {

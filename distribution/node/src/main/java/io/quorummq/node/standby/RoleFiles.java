@@ -9,6 +9,7 @@ import io.quorummq.control.site.SiteStorage;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.node.restore.RestoredUsers;
 import io.quorummq.replication.archive.StandbyReplica;
 import io.quorummq.replication.backup.WriteGuard;
 import io.quorummq.replication.consensus.ShardId;
@@ -39,6 +40,7 @@ record RoleFiles(InstanceDirectory home) {
     void promote(Promotion promotion) throws IOException {
         var cluster = ClusterConfiguration.read(home.cluster());
         var generation = new Generation(promotion.generation());
+        new RestoredUsers(home).mark();
         for (var shard = 0; shard < promotion.shards(); shard++) {
             var id = ShardId.of(cluster.clusterId(), Integer.toString(shard));
             var store = StandbyReplica.storeDirectory(home.standbyReplica(), shard);

@@ -151,7 +151,7 @@ public final class LeaderWarmup {
     }
 
     private void serve(Storage storage, int time, BooleanSupplier wanted) throws Exception {
-        var credential = Credential.generate(random);
+        var credential = Credential.generate(random).withFullAccess();
         try (var broker = new ActiveBroker(
                 configuration.freshCopy().isolated().alwaysPaging(WarmupClients.PAGED_QUEUE),
                 MemoryBudget.ofThisProcess(),

@@ -10,10 +10,8 @@ import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.LeadershipTransferResponse;
 import io.quorummq.control.protocol.PlacementStatus;
-import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
-import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -21,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class ConsoleClusterHandlerTest {
-    private static final Credential OPERATOR = new Credential("operator", "key");
+    private static final Credential OPERATOR =
+            new Credential("operator", "key").withRoles(List.of(Credential.ADMINISTRATOR));
     private static final ClusterStatus STATUS = new ClusterStatus(
             "c",
             List.of(
@@ -40,8 +39,6 @@ final class ConsoleClusterHandlerTest {
                     ? plan
                     : CompletableFuture.completedFuture(JsonCodec.bytes(STATUS)),
             tenant -> 1,
-            () -> false,
-            () -> Administrators.BY_ROLE,
             new SecureRandom());
 
     @Test
@@ -61,7 +58,8 @@ final class ConsoleClusterHandlerTest {
 
     @Test
     void tenantSeesOnlyTheVotersOfItsShard() {
-        var response = handler.status(new Credential("user", "key", null, null, new TenantName("acme")))
+        var response = handler.status(
+                        new Credential("user", "key").withFullAccess().withTenant("acme"))
                 .join();
 
         assertThat(Json.parse(response)).doesNotContainKey("placement");
@@ -75,7 +73,7 @@ final class ConsoleClusterHandlerTest {
 
     @Test
     void onlyAdministratorsOfTheDefaultTenantReachTheShards() {
-        var user = new Credential("user", "key", null, null, new TenantName("acme"));
+        var user = new Credential("user", "key").withFullAccess().withTenant("acme");
 
         assertThatThrownBy(() -> handler.transferLeadership(user, "n2", "0")).hasMessageContaining("requires the role");
         assertThatThrownBy(() -> handler.listShardTenants(user)).hasMessageContaining("requires the role");
@@ -89,8 +87,6 @@ final class ConsoleClusterHandlerTest {
                 request -> CompletableFuture.completedFuture(
                         JsonCodec.bytes(new LeadershipTransferResponse("n2 is broken"))),
                 tenant -> 0,
-                () -> false,
-                () -> Administrators.BY_ROLE,
                 new SecureRandom());
 
         assertThatThrownBy(() -> troubled.transferLeadership(OPERATOR, "n2", "first"))

@@ -98,7 +98,7 @@ public final class AppliedConfiguration {
         current().ifPresent(this::forReload);
     }
 
-    /** Returns whether there are security settings. Without them, every credential has all permissions. */
+    /** Returns whether there are security settings. Without them, only built-in roles grant access. */
     public boolean hasPermissions() {
         return own.hasSecurityPlugin() || effective().hasPermissions();
     }

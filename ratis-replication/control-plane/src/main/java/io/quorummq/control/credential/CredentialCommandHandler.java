@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.credential;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.control.layout.MetadataPropagation;
 import io.quorummq.control.metadata.ClusterCredentials;
-import io.quorummq.control.metadata.ClusterFiles;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.AddCredentialRequest;
@@ -28,8 +25,8 @@ import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,31 +37,18 @@ public final class CredentialCommandHandler implements NodeService {
 
     private final ClusterCredentials credentials;
     private final ReplicatedFeatureLevel level;
-    private final BooleanSupplier hasPermissions;
     private final LoginMoveCheck moves;
     private final MetadataPropagation propagation;
 
-    /** Computes the new text of the credential file. */
-    private interface Edit {
-        String text() throws PeerRejectedException;
-    }
-
-    /**
-     * Creates the handler.
-     *
-     * @param hasPermissions tells whether there are {@code <security-settings>}, which grant permissions to roles
-     */
     public CredentialCommandHandler(
             ClusterCredentials credentials,
             ReplicatedFeatureLevel level,
-            BooleanSupplier hasPermissions,
             LoginMoveCheck moves,
             MetadataPropagation propagation) {
         this.propagation = propagation;
         this.moves = moves;
         this.credentials = credentials;
         this.level = level;
-        this.hasPermissions = hasPermissions;
     }
 
     @Override
@@ -145,13 +129,12 @@ public final class CredentialCommandHandler implements NodeService {
     }
 
     /** Replaces the credential file, writes the audit entry, and completes when the other nodes know the change. */
-    private synchronized CompletableFuture<Empty> write(CommandContext context, String entry, Edit edit)
+    private CompletableFuture<Empty> write(
+            CommandContext context, String entry, ClusterCredentials.Edit<PeerRejectedException> edit)
             throws PeerRejectedException, IOException {
-        // Each change rewrites the whole file, so wait for the previous change, which may still be in flight.
-        context.files().sync();
         try {
-            return context.files()
-                    .replace(ClusterFiles.CREDENTIALS, UTF_8.encode(edit.text()))
+            return credentials
+                    .update(context.files(), edit)
                     .thenCompose(written -> {
                         Audit.log(context.author(), context.request().command() + " " + entry);
                         return propagation.awaitAllNodes();
@@ -162,19 +145,13 @@ public final class CredentialCommandHandler implements NodeService {
         }
     }
 
-    /**
-     * Builds the credential to add. A credential that is added while roles are not enforced has unrestricted access
-     * until it is given a role.
-     */
     private Credential credentialToAdd(String secretId, String secretKey, @Nullable List<String> roles)
             throws PeerRejectedException {
-        var added = new Credential(secretId, secretKey);
-        if (roles != null) {
-            requireLevel();
-            requireAssignable(roles);
-            return added.withRoles(roles);
+        if (roles == null) {
+            throw CredentialException.noGrant(secretId);
         }
-        return hasPermissions.getAsBoolean() && level.allows(FeatureLevel.ROLES) ? added.withRoles(List.of()) : added;
+        requireAssignable(roles);
+        return new Credential(secretId, secretKey).withRoles(roles);
     }
 
     private void requireLevel() throws PeerRejectedException {
@@ -198,10 +175,23 @@ public final class CredentialCommandHandler implements NodeService {
         return context.broker().tenants().exists(tenant);
     }
 
+    /** Rejects invalid roles, and those that would give other access on a node of an earlier release. */
     private void requireAssignable(@Nullable List<String> roles) throws PeerRejectedException {
-        Credential.requireAssignable(roles, hasPermissions.getAsBoolean());
-        if (roles != null && roles.stream().anyMatch(AddressRole::isOne)) {
+        if (roles == null || Set.copyOf(roles).equals(Set.of(Credential.FULL_ACCESS))) {
+            return;
+        }
+        AddressRole.requireValid(roles);
+        requireLevel();
+        if (roles.stream().anyMatch(AddressRole::isOne)) {
             requireLevel(FeatureLevel.ADDRESS_ROLES, "address roles (--send and --consume) require");
+        }
+        if (roles.contains(Credential.VIEWER) || roles.contains(Credential.FULL_ACCESS)) {
+            requireLevel(FeatureLevel.NAMED_ACCESS, "the roles " + roles + " require");
+        }
+        if (credentials.implicitAccess().filter(rules -> rules.lifts(roles)).isPresent()) {
+            throw new PeerRejectedException("the roles " + roles + " would give full access until the upgrade of the"
+                    + " cluster is complete, because there are no <security-settings>: add those with 'quorummq config"
+                    + " apply' first, or use --send and --consume");
         }
     }
 

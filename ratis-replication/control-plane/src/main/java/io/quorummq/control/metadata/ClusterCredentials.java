@@ -1,21 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.metadata;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.credential.Administrators;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.credential.ImplicitAccess;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileId;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,27 +36,45 @@ import org.slf4j.LoggerFactory;
 public final class ClusterCredentials implements Credentials {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCredentials.class);
 
-    private static final int NAMED_MAX = 20;
     private final ClusterFiles files;
     private final ClusterCredentialStore book;
     private final DurableFile copy;
+    private final BooleanSupplier enforcesRoles;
+    private final Object writing = new Object();
+    private volatile String stored;
+
+    /** The rules with which {@link #book} was translated from the stored text; null if that names all access. */
+    private volatile @Nullable ImplicitAccess implicit;
+
     private volatile @Nullable FileId read;
     private volatile boolean haveHashes;
     private volatile ExternalLogins externalLogins = ExternalLogins.DISABLED;
-    private boolean isToldWhoNeedsNoRole;
+
+    /** Computes the new text of the credential file. */
+    public interface Edit<E extends Exception> {
+        String text() throws E;
+    }
+
+    /** Loads the initial credentials of a node on which no credential has more access than its roles grant. */
+    public ClusterCredentials(ClusterFiles files, DurableFile copy) {
+        this(files, copy, () -> true);
+    }
 
     /**
      * Loads the initial credentials.
      *
      * @param copy the instance's credential file, {@code etc/credential}
+     * @param enforcesRoles supplies {@link ImplicitAccess#areRolesEnforced} for the credentials of an earlier release
      */
-    public ClusterCredentials(ClusterFiles files, DurableFile copy) {
+    public ClusterCredentials(ClusterFiles files, DurableFile copy, BooleanSupplier enforcesRoles) {
         this.files = files;
+        this.enforcesRoles = enforcesRoles;
         this.copy = copy;
         var seed = copy.read()
                 .orElseThrow(() -> new ConfigurationException(
                         "there are no credentials in " + copy + ": restore the file, or copy it from another node"));
         book = new ClusterCredentialStore(copy.toString(), seed);
+        stored = seed;
         findHashes();
     }
 
@@ -64,15 +89,6 @@ public final class ClusterCredentials implements Credentials {
         return list().stream()
                 .filter(credential -> credential.tenant().equals(tenant))
                 .findFirst();
-    }
-
-    @Override
-    public Administrators administrators() {
-        // A replica that does not have the record yet applies the stricter rule.
-        return files.text(ClusterFiles.CONFIGURATION)
-                .filter(text -> LastLeaderRecord.of(text).foundingLevel() < FeatureLevel.FOUNDING_LEVEL)
-                .map(upgraded -> Administrators.ofUpgraded(list()))
-                .orElse(Administrators.BY_ROLE);
     }
 
     @Override
@@ -124,8 +140,7 @@ public final class ClusterCredentials implements Credentials {
         }
         var comment = UserImportComment.of(userFiles).line();
         // Apply the change locally right away, for clients that connect before it is replicated.
-        book.replaceBy(book.withAll(comment, added));
-        findHashes();
+        apply(edited(before -> before.withAll(comment, added)));
         LOG.info("Imported users from the Artemis user files: {}", ids);
         return true;
     }
@@ -145,55 +160,73 @@ public final class ClusterCredentials implements Credentials {
         return book.list();
     }
 
-    /**
-     * Logs a one-time warning about credentials without roles. They were created before permissions were configured and
-     * are unrestricted, which would otherwise go unnoticed.
-     */
-    public synchronized void warnAboutUnrestrictedCredentials() {
-        var unlimited = list().stream()
-                .filter(credential -> credential.roles() == null)
-                .map(Credential::secretId)
-                .toList();
-        if (!unlimited.isEmpty() && !isToldWhoNeedsNoRole) {
-            isToldWhoNeedsNoRole = true;
-            LOG.warn(
-                    "broker.xml has <security-settings>, but {} will have unrestricted access until"
-                            + " roles are assigned with 'quorummq credential set ID --role ROLE': {}",
-                    unlimited.size() == 1 ? "one credential" : unlimited.size() + " credentials",
-                    String.join(", ", unlimited.subList(0, Math.min(unlimited.size(), NAMED_MAX))));
+    /** Throws {@link ConfigurationException} if the initial credentials have a user without a grant. */
+    void requireGrants() {
+        try {
+            book.requireRoles();
+        } catch (CredentialException e) {
+            throw new ConfigurationException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** Returns the credentials that the first leader replicates. A seed without an administrator gets one. */
-    String textOfNewCluster() {
-        var first = Administrators.ofUpgraded(book.list()).substitute();
-        return first == null
-                ? book.text()
-                : book.changed(first, seed -> seed.withRoles(List.of(Credential.ADMINISTRATOR)));
+    /** Takes the initial credentials as those of a new cluster, which has no implicit access. */
+    synchronized void beginWithNamedAccess() {
+        apply(ImplicitAccess.markNamed(book.text()));
     }
 
-    /** Returns the serialized credentials. */
+    /** Returns the rules for access without a role, or empty if the stored roles name all access. */
+    public Optional<ImplicitAccess> implicitAccess() {
+        refresh();
+        return Optional.ofNullable(implicit);
+    }
+
+    /** Returns this node's {@link ImplicitAccess#areRolesEnforced}. */
+    public boolean enforcesRoles() {
+        return enforcesRoles.getAsBoolean();
+    }
+
+    /** Returns the stored text. */
     public String text() {
         refresh();
-        return book.text();
+        return stored;
+    }
+
+    /** Returns a copy of the stored credentials, whose roles may not name all of their {@link #implicitAccess}. */
+    public ClusterCredentialStore stored() {
+        return new ClusterCredentialStore(copy.toString(), text());
     }
 
     /** Returns the serialized credentials with one added. Fails if the ID already exists. */
     public String with(Credential added) {
-        refresh();
-        return book.with(added);
+        return edited(before -> before.with(added));
     }
 
     /** Returns the serialized credentials with one changed. Fails if the ID does not exist. */
     public String changed(String secretId, UnaryOperator<Credential> change) {
-        refresh();
-        return book.changed(secretId, change);
+        return edited(before -> before.changed(secretId, change));
+    }
+
+    /** Returns the serialized credentials with the change applied to each. */
+    public String changedAll(UnaryOperator<Credential> change) {
+        return edited(before -> before.changedAll(change));
     }
 
     /** Returns the serialized credentials with one removed. Fails if the ID does not exist. */
     public String without(String secretId) {
-        refresh();
-        return book.without(secretId);
+        return edited(before -> before.without(secretId));
+    }
+
+    private String edited(Function<ClusterCredentialStore, String> edit) {
+        return ImplicitAccess.storedForm(edit.apply(stored()));
+    }
+
+    /** Replaces the replicated file. The edit sees all earlier updates, because each one rewrites the whole file. */
+    public <E extends Exception> CompletableFuture<Void> update(LeaderFiles leader, Edit<E> edit)
+            throws E, IOException {
+        synchronized (writing) {
+            leader.sync();
+            return leader.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(edit.text()));
+        }
     }
 
     /**
@@ -216,6 +249,34 @@ public final class ClusterCredentials implements Credentials {
         if (now.isPresent() && !now.get().equals(read)) {
             load(now.get());
         }
+        var rules = implicit;
+        if (rules != null && rules.areRolesEnforced() != enforcesRoles.getAsBoolean()) {
+            translateAgain();
+        }
+    }
+
+    private synchronized void translateAgain() {
+        apply(stored);
+        updateLocalCopy(book.text());
+    }
+
+    private void apply(String text) {
+        var rules = ImplicitAccess.appliesTo(text) ? currentRules() : null;
+        book.replaceBy(
+                rules == null
+                        ? text
+                        : ImplicitAccess.storedForm(
+                                rules.translate(new ClusterCredentialStore(copy.toString(), text))));
+        stored = text;
+        implicit = rules;
+        findHashes();
+    }
+
+    private ImplicitAccess currentRules() {
+        var hasSubstitute = files.text(ClusterFiles.CONFIGURATION)
+                .filter(text -> LastLeaderRecord.of(text).foundingLevel() < FeatureLevel.FOUNDING_LEVEL)
+                .isPresent();
+        return new ImplicitAccess(enforcesRoles.getAsBoolean(), hasSubstitute);
     }
 
     private synchronized void load(FileId version) {
@@ -224,9 +285,8 @@ public final class ClusterCredentials implements Credentials {
         }
         files.text(version).ifPresent(text -> {
             try {
-                book.replaceBy(text);
-                findHashes();
-                updateLocalCopy(text);
+                apply(text);
+                updateLocalCopy(book.text());
             } catch (CredentialException e) {
                 LOG.error(
                         "Failed to load the updated credentials; the previous credentials remain in effect: {}",

@@ -57,16 +57,19 @@ public final class LeaderInitializer implements NodeService {
      * if this node's configuration or version could damage them.
      */
     public void prepare(LeaderFiles files) throws IOException {
+        if (isNewCluster(files)) {
+            credentials.requireGrants();
+        }
         // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
         // roles, so it starts at the highest level.
         var level = recordLeader(files, levelMax);
         var isFirst = files.readAll(ClusterFiles.CREDENTIALS).isEmpty();
+        if (isFirst && level >= FeatureLevel.NAMED_ACCESS) {
+            credentials.beginWithNamedAccess();
+        }
         if (importUsers(level) || isFirst) {
-            var text = isFirst && level >= FeatureLevel.FOUNDING_LEVEL
-                    ? credentials.textOfNewCluster()
-                    : credentials.text();
             BackgroundTasks.logFailure(
-                    files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)),
+                    files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
                     "writing the credentials to the replicated files");
         }
     }

@@ -29,7 +29,6 @@ import io.quorummq.control.protocol.AdminRequests.StatusRequest;
 import io.quorummq.control.protocol.AdminRequests.ZoneRequest;
 import io.quorummq.core.credential.Credential;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that the command line and the console send to a cluster. A command that only nodes send is declared beside
@@ -231,7 +230,7 @@ public final class AdminCommands {
 
     /** Returns the oldest command that can express all properties of the credential. */
     public static Call<Empty> addCredential(Credential added) {
-        var roles = CredentialChange.joinRoles(added.roles());
+        var roles = String.join(",", added.roles());
         if (added.tenant().isDefault() && added.near().isEmpty()) {
             return addCredential(added.secretId(), added.secretKey(), roles);
         }
@@ -246,9 +245,7 @@ public final class AdminCommands {
     }
 
     /** Works like {@link #addCredential(Credential)} for the default tenant, with roles that are separated by commas. */
-    public static Call<Empty> addCredential(String secretId, String secretKey, @Nullable String roles) {
-        return Call.of(
-                roles == null ? CREDENTIAL_ADD : CREDENTIAL_ADD_WITH_ROLES,
-                new AddCredentialRequest(secretId, secretKey, roles));
+    public static Call<Empty> addCredential(String secretId, String secretKey, String roles) {
+        return Call.of(CREDENTIAL_ADD_WITH_ROLES, new AddCredentialRequest(secretId, secretKey, roles));
     }
 }

@@ -55,7 +55,7 @@ public record CredentialChange(
                         .toList();
     }
 
-    static @Nullable String joinRoles(@Nullable Collection<String> roles) {
+    private static @Nullable String joinRoles(@Nullable Collection<String> roles) {
         return roles == null ? null : String.join(",", roles);
     }
 

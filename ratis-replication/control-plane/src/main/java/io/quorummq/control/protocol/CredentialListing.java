@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The response that lists all credentials of the cluster, in order. */
 public record CredentialListing(@JsonProperty("credentials") List<Entry> entries) {
-    /** One credential. Nodes of the first release send only its ID and its key. */
+    /** One credential. Nodes of earlier releases send no roles for full access. */
     public record Entry(
             String secretId,
             String secretKey,
@@ -22,20 +22,23 @@ public record CredentialListing(@JsonProperty("credentials") List<Entry> entries
             Optional<String> near,
             Optional<String> nearTenant) {
         private static Entry of(Credential credential) {
-            var roles = credential.roles();
             var target = Optional.ofNullable(credential.target());
             return new Entry(
                     credential.secretId(),
                     credential.secretKey(),
                     credential.olderKey(),
-                    roles == null ? null : List.copyOf(roles),
+                    List.copyOf(credential.roles()),
                     credential.tenant().value(),
                     target.map(named -> named.textFor(credential.tenant())),
                     target.map(named -> named.tenant().value()));
         }
 
         private Credential credential() {
-            return new Credential(secretId, secretKey, olderKey, roles == null ? null : Set.copyOf(roles))
+            return new Credential(
+                            secretId,
+                            secretKey,
+                            olderKey,
+                            roles == null ? Set.of(Credential.FULL_ACCESS) : Set.copyOf(roles))
                     .withTenant(Objects.requireNonNullElse(tenant, TenantName.DEFAULT.value()))
                     .withNear(near.orElse(""), named -> nearTenant.equals(Optional.of(named.value())));
         }

@@ -3,6 +3,7 @@ package io.quorummq.control.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
@@ -34,13 +35,19 @@ final class ClusterCredentialsTest {
     private WarmupLeadership leadership;
     private LeaderFiles files;
     private ClusterCredentials credentials;
+    private boolean hasSettings;
 
     @BeforeEach
     void open() throws IOException {
         leadership = new WarmupLeadership(directory.resolve("files"), InstantSource.system(), System::nanoTime);
         files = new LeaderFiles(leadership.leadership(), leadership.store());
-        var home = Files.writeString(directory.resolve("credential"), "AKIDfirst key\norders older-password\n");
-        credentials = new ClusterCredentials(new ClusterFiles(leadership::store), new DurableFile(home));
+        seed("AKIDfirst key roles=quorummq-admin\norders older-password roles=shop\n");
+    }
+
+    private void seed(String text) throws IOException {
+        var home = Files.writeString(directory.resolve("credential"), text);
+        credentials =
+                new ClusterCredentials(new ClusterFiles(leadership::store), new DurableFile(home), () -> hasSettings);
     }
 
     @AfterEach
@@ -74,17 +81,47 @@ final class ClusterCredentialsTest {
         becomeLeader();
 
         var level = new ReplicatedFeatureLevel(new ClusterFiles(leadership::store), ReplicatedFeatureLevel.OWN);
-        assertThat(level.beganAt(ReplicatedFeatureLevel.OWN)).isEqualTo(!isUpgraded);
+        assertThat(level.current()).isEqualTo(ReplicatedFeatureLevel.OWN);
+        var record = new ClusterFiles(leadership::store)
+                .text(ClusterFiles.CONFIGURATION)
+                .orElseThrow();
+        assertThat(LastLeaderRecord.of(record).foundingLevel()).isEqualTo(isUpgraded ? 0 : ReplicatedFeatureLevel.OWN);
+    }
+
+    @Test
+    void newClusterRejectsAUserWithoutAGrant() throws IOException {
+        seed("AKIDfirst key roles=quorummq-admin\napp key\n");
+
+        assertThatThrownBy(this::becomeLeader).hasMessageContaining("line 2: user app needs a grant: add roles=ROLE");
+        assertThat(LeaderInitializer.isNewCluster(files)).isTrue();
+    }
+
+    @Test
+    void newClusterEnforcesRolesWithoutSettings() throws IOException {
+        becomeLeader(ADMIN);
+
         assertThat(credentials.list())
-                .filteredOn(credentials.administrators()::include)
+                .filteredOn(Credential::isUnlimited)
                 .extracting(Credential::secretId)
                 .containsExactly("AKIDfirst");
+    }
 
-        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.without("AKIDfirst")))
+    @Test
+    void rollingUpgradeKeepsAccessAndStoresOnlyWhatEarlierNodesReadAlike() throws IOException {
+        var text = "old key\nshop key roles=shop\n";
+        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 6, 6).text()))
                 .join();
-        var application = credentials.find("orders").orElseThrow();
-        assertThat(credentials.administrators().include(application)).isEqualTo(isUpgraded);
-        assertThat(credentials.administrators().includeInConsole(application)).isEqualTo(isUpgraded);
+        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)).join();
+        becomeLeader();
+
+        assertThat(credentials.list()).allMatch(Credential::hasFullAccess).noneMatch(Credential::isAdministrator);
+        assertThat(credentials.with(new Credential("new", "key").withFullAccess()))
+                .isEqualTo(text + "new key\n");
+        assertThat(credentials.changed("shop", shop -> shop.withNear("a")))
+                .isEqualTo("old key\nshop key roles=shop near=a\n");
+
+        hasSettings = true;
+        assertThat(credentials.find("shop").orElseThrow().roles()).containsExactly("shop");
     }
 
     @Test
@@ -94,7 +131,7 @@ final class ClusterCredentialsTest {
         assertThat(credentials.list())
                 .containsExactly(
                         new Credential("AKIDfirst", "key").withRoles(List.of(Credential.ADMINISTRATOR)),
-                        new Credential("orders", "older-password"),
+                        new Credential("orders", "older-password").withRoles(List.of("shop")),
                         ADMIN);
         assertThat(new ClusterFiles(leadership::store).text(ClusterFiles.CREDENTIALS))
                 .contains(credentials.text());
@@ -137,6 +174,7 @@ final class ClusterCredentialsTest {
 
     @Test
     void defersImportUntilFeatureLevelSupportsRoles() throws IOException {
+        hasSettings = true;
         files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1).text()))
                 .join();
         becomeLeader(ADMIN);

@@ -190,7 +190,8 @@ final class FeatureLevelMonitorTest {
     }
 
     private LeaderInitializer duties(String label) throws IOException {
-        var credentials = Files.writeString(directory.resolve("credential"), "AKIDone key\n", UTF_8);
+        var credentials =
+                Files.writeString(directory.resolve("credential"), "AKIDone key roles=quorummq-admin\n", UTF_8);
         return new LeaderInitializer(
                 label,
                 () -> BEHAVIOUR,

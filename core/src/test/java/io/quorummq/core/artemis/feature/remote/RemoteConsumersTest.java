@@ -83,8 +83,16 @@ public final class RemoteConsumersTest {
                 home -> TestEngine.with(home, "<max-delivery-attempts>3</max-delivery-attempts>", SMALL_HEAP),
                 "far",
                 "other");
-        shards.shard(1).credentials().put("replier", new Credential("replier", "key").withNear("far"));
-        shards.shard(0).credentials().put("replier", new Credential("replier", "key").withNear("far"));
+        shards.shard(1)
+                .credentials()
+                .put(
+                        "replier",
+                        new Credential("replier", "key").withFullAccess().withNear("far"));
+        shards.shard(0)
+                .credentials()
+                .put(
+                        "replier",
+                        new Credential("replier", "key").withFullAccess().withNear("far"));
     }
 
     @AfterAll

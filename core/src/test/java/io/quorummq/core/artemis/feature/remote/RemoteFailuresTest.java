@@ -218,7 +218,11 @@ final class RemoteFailuresTest {
         assertThat(shards.shard(1).receiveFrom("far", 1, Duration.ZERO)).isEmpty();
 
         shards.network = WITHOUT_OUTCOMES;
-        shards.shard(1).credentials().put("operator", new Credential("operator", "key").withNear("far"));
+        shards.shard(1)
+                .credentials()
+                .put(
+                        "operator",
+                        new Credential("operator", "key").withFullAccess().withNear("far"));
         try (var connection = shards.shard(0).xa();
                 var ofOwner = new ActiveMQXAConnectionFactory(
                                 "tcp://127.0.0.1:" + shards.shard(1).port())

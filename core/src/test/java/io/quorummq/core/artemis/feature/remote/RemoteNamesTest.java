@@ -44,7 +44,8 @@ final class RemoteNamesTest {
     private static final String HINT =
             "orders is on shard 1, and this login is served by shard 0: use a credential with --near orders";
     private static final TenantName ACME = new TenantName("acme");
-    private static final Credential APP = new Credential("app", "key").withTenant("acme");
+    private static final Credential APP =
+            new Credential("app", "key").withFullAccess().withTenant("acme");
 
     private static TestEngine engine;
 
@@ -168,7 +169,7 @@ final class RemoteNamesTest {
 
     @Test
     void loginIsServedOnlyWhileItsTargetIsOnThisShard() throws JMSException {
-        var mover = new Credential("mover", "key").withTenant("acme");
+        var mover = new Credential("mover", "key").withFullAccess().withTenant("acme");
         engine.credentials().put("mover", mover);
         var failures = new CopyOnWriteArrayList<JMSException>();
         try (var connection = connect("amqp", mover)) {

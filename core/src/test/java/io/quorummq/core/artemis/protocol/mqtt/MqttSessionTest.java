@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the ownership, expiry and wills of MQTT sessions. A restart leaves the same MQTT state as a failover. */
 public final class MqttSessionTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Credential OTHER = new Credential("AKIDother", "secretKeyOfAnother");
+    private static final Credential OTHER = new Credential("AKIDother", "secretKeyOfAnother").withFullAccess();
     private static final Credential SENDER =
             new Credential("AKIDsender", "secretKeyOfTheSender").withRoles(List.of("senders"));
     private static final String PERMISSIONS = """
@@ -235,7 +235,7 @@ public final class MqttSessionTest {
 
     @Test
     void sessionOfRemovedCredentialPassesToNextUser() throws Exception {
-        var removed = new Credential("AKIDremoved", "secretKeyOfTheRemoved");
+        var removed = new Credential("AKIDremoved", "secretKeyOfTheRemoved").withFullAccess();
         mqtt.engine.credentials().put(removed.secretId(), removed);
         subscribeAndDisconnect(as(removed, persistent(MQTT_5, "inherited")), "inherited");
 

@@ -48,7 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests MQTT clients of shard 0 that subscribe to the topics of shard 1, whose names begin with "far". */
 final class MqttShardsTest {
-    private static final Credential OF_OWNER = new Credential("of-owner", "key").withNear("far");
+    private static final Credential OF_OWNER =
+            new Credential("of-owner", "key").withFullAccess().withNear("far");
     private static final LinkedShards.Network WORKING = (from, to, request, deliver) -> deliver.get();
     private static final LinkedShards.Network BROKEN =
             (from, to, request, deliver) -> CompletableFuture.failedFuture(new IOException("the request was lost"));

@@ -89,7 +89,7 @@ final class ReconnectTokensTest {
 
     @Test
     void tokenIsOfNoUseToAnotherUser() throws Exception {
-        var other = new Credential("AKIDother", "anotherKeyForTests");
+        var other = new Credential("AKIDother", "anotherKeyForTests").withFullAccess();
         engine.credentials().put(other.secretId(), other);
         var owner = connect(direct, CREDENTIAL);
         var token = groupFirstKeyOf(owner.createConsumer(ORDERS));

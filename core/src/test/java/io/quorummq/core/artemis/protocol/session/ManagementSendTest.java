@@ -44,7 +44,8 @@ final class ManagementSendTest {
             TestEngine.now(engine.broker().tenants().orElseThrow().create(new Tenant(acme, Map.of())));
             var own = TestEngine.now(engine.broker().create(new QueueName(acme, "orders"), QueueAttributes.DEFAULT));
             engine.create();
-            engine.credentials().put("user", new Credential("user", "key").withTenant("acme"));
+            engine.credentials()
+                    .put("user", new Credential("user", "key").withFullAccess().withTenant("acme"));
             var management = engine.server().getManagementService();
 
             management

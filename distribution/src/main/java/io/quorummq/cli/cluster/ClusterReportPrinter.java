@@ -11,6 +11,7 @@ import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.VerifyReport;
 import io.quorummq.control.protocol.VerifyReport.ReplicaReport;
 import io.quorummq.control.shard.Shard;
+import io.quorummq.replication.peer.ClusterIds;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ final class ClusterReportPrinter {
 
     /** Prints the status. A terminal gets the feature level only while an upgrade is in progress. */
     static void print(ClusterStatus status, Terminal terminal, PrintWriter out) {
-        out.println("cluster " + status.cluster());
+        out.println("cluster " + ClusterIds.shortForm(status.cluster()));
         var levels = status.levels();
         if (!terminal.isPresent() || !levels.heldBackBy().isEmpty() || levels.inForce() != ReplicatedFeatureLevel.OWN) {
             out.println(level(levels));

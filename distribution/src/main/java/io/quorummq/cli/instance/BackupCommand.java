@@ -10,6 +10,7 @@ import io.quorummq.core.file.FileFailure;
 import io.quorummq.replication.archive.BackupCatalog;
 import io.quorummq.replication.backup.BackupFiles;
 import io.quorummq.replication.backup.BackupMetadata;
+import io.quorummq.replication.peer.ClusterIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +100,8 @@ public final class BackupCommand implements Runnable {
         var problems = new LinkedHashSet<String>();
         for (var cluster : catalog.clusters()) {
             var coverage = catalog.of(cluster).coverage();
-            out.println("Cluster " + cluster + (coverage.periods().isEmpty() ? " cannot be restored" : ":"));
+            out.println("Cluster " + ClusterIds.shortForm(cluster)
+                    + (coverage.periods().isEmpty() ? " cannot be restored" : ":"));
             Instant end = null;
             for (var period : coverage.periods()) {
                 if (end != null) {

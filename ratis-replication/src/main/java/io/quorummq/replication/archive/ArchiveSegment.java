@@ -4,6 +4,7 @@ package io.quorummq.replication.archive;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.replication.peer.ClusterIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -136,7 +137,8 @@ record ArchiveSegment(Path directory, long number, UUID cluster) {
         }
         var owner = ownerIn(file, in);
         if (!owner.equals(cluster)) {
-            throw new IOException(file + " belongs to cluster " + owner + ", not to cluster " + cluster);
+            throw new IOException(file + " belongs to cluster " + ClusterIds.shortForm(owner) + ", not to cluster "
+                    + ClusterIds.shortForm(cluster));
         }
         var offset = HEADER_BYTES;
         do {

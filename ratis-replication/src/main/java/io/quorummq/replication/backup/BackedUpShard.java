@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.backup;
 
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.FileName;
 import io.quorummq.replication.store.Generation;
@@ -22,8 +23,9 @@ public record BackedUpShard(BackupFiles backup, BackupMetadata metadata, int sha
         var backup = new BackupFiles(directory);
         var metadata = backup.readComplete();
         if (!metadata.cluster().equals(cluster)) {
-            throw new IOException("the backup in " + directory + " is one of cluster " + metadata.cluster()
-                    + ", but this is cluster " + cluster);
+            throw new IOException(
+                    "the backup in " + directory + " is one of cluster " + ClusterIds.shortForm(metadata.cluster())
+                            + ", but this is cluster " + ClusterIds.shortForm(cluster));
         }
         if (shard >= metadata.shards().size()) {
             throw new IOException("the backup in " + directory + " is older than shard " + shard);

@@ -5,6 +5,7 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.AdmissionLookup.AdmissionResult;
 import io.quorummq.replication.identity.PeerBroadcaster.Outcome;
+import io.quorummq.replication.peer.ClusterIds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -97,7 +98,11 @@ final class AdmissionClient {
         var identity = MemberIdentity.admitted(cluster, open.member());
         files.write(identity);
         files.dropToken();
-        LOG.info("Admitted as member {} ({}) of cluster {}", cluster.self(), open.member(), cluster.clusterId());
+        LOG.info(
+                "Admitted as member {} ({}) of cluster {}",
+                cluster.self(),
+                open.member(),
+                ClusterIds.shortForm(cluster.clusterId()));
         return identity;
     }
 

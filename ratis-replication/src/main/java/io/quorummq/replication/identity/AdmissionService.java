@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.identity.AdmissionLookup.AdmissionResult;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.util.LinkedHashMap;
@@ -41,8 +42,9 @@ public final class AdmissionService implements PeerService {
             var label = values.label(LABEL);
             values.rejectUnknownKeys();
             if (!asking.equals(clusterId)) {
-                return CompletableFuture.failedFuture(new PeerRejectedException(
-                        "this node belongs to cluster " + clusterId + ", node " + label + " to cluster " + asking));
+                return CompletableFuture.failedFuture(
+                        new PeerRejectedException("this node belongs to cluster " + ClusterIds.shortForm(clusterId)
+                                + ", node " + label + " to cluster " + ClusterIds.shortForm(asking)));
             }
             return admissions.find(label).thenApply(answer -> text(answer).getBytes(UTF_8));
         } catch (ConfigurationException e) {

@@ -4,6 +4,7 @@ package io.quorummq.replication.identity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.util.Map;
@@ -62,8 +63,8 @@ public final class FormationService implements PeerService {
     private void agree(FormationRequest request) throws PeerRejectedException {
         var label = request.label();
         if (!request.clusterId().equals(cluster.clusterId())) {
-            throw new PeerRejectedException("this node belongs to cluster " + cluster.clusterId() + ", node " + label
-                    + " to cluster " + request.clusterId());
+            throw new PeerRejectedException("this node belongs to cluster " + ClusterIds.shortForm(cluster.clusterId())
+                    + ", node " + label + " to cluster " + ClusterIds.shortForm(request.clusterId()));
         }
         if (!request.asked().equals(cluster.self())) {
             throw new PeerRejectedException("this is node " + cluster.self() + ", not " + request.asked() + ": node."

@@ -3,6 +3,7 @@ package io.quorummq.replication.identity;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.Poller;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.PeerClient;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -76,8 +77,9 @@ public final class IdentityResolver {
 
     private MemberIdentity resume(MemberIdentity identity) {
         if (!identity.clusterId().equals(cluster.clusterId())) {
-            throw new ConfigurationException(files.data() + " belongs to cluster " + identity.clusterId()
-                    + ", but etc/cluster.properties is for cluster " + cluster.clusterId());
+            throw new ConfigurationException(files.data() + " belongs to cluster "
+                    + ClusterIds.shortForm(identity.clusterId()) + ", but etc/cluster.properties is for cluster "
+                    + ClusterIds.shortForm(cluster.clusterId()));
         }
         if (!identity.label().equals(cluster.self())) {
             throw new ConfigurationException(files.data() + " is the data of node " + identity.label()
@@ -86,9 +88,10 @@ public final class IdentityResolver {
         var token = files.token();
         if (token.isPresent()) {
             if (!token.get().clusterId().equals(identity.clusterId())) {
-                throw new ConfigurationException(
-                        files.tokenPath() + " is for cluster " + token.get().clusterId() + ", but " + files.data()
-                                + " belongs to cluster " + identity.clusterId() + "; remove the token file");
+                throw new ConfigurationException(files.tokenPath() + " is for cluster "
+                        + ClusterIds.shortForm(token.get().clusterId()) + ", but " + files.data()
+                        + " belongs to cluster " + ClusterIds.shortForm(identity.clusterId())
+                        + "; remove the token file");
             }
             // The node crashed before deleting the token, or the bundle was copied over valid data. The identity takes
             // precedence.

@@ -5,6 +5,7 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.IdentityFiles.FormationNonce;
 import io.quorummq.replication.identity.PeerBroadcaster.Outcome;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.NodeAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -53,7 +54,11 @@ final class MemberFormation {
         var identity = MemberIdentity.formedBy(token);
         files.write(identity);
         files.dropToken();
-        LOG.info("Initialized as member {} ({}) of cluster {}", token.label(), token.member(), token.clusterId());
+        LOG.info(
+                "Initialized as member {} ({}) of cluster {}",
+                token.label(),
+                token.member(),
+                ClusterIds.shortForm(token.clusterId()));
         return identity;
     }
 
@@ -64,8 +69,9 @@ final class MemberFormation {
 
     private void check(BootstrapToken token) {
         if (!token.clusterId().equals(cluster.clusterId())) {
-            throw new ConfigurationException(files.tokenPath() + " belongs to cluster " + token.clusterId()
-                    + ", but etc/cluster.properties is for cluster " + cluster.clusterId());
+            throw new ConfigurationException(files.tokenPath() + " belongs to cluster "
+                    + ClusterIds.shortForm(token.clusterId()) + ", but etc/cluster.properties is for cluster "
+                    + ClusterIds.shortForm(cluster.clusterId()));
         }
         if (!token.label().equals(cluster.self())) {
             throw new ConfigurationException(files.tokenPath() + " is for node " + token.label()

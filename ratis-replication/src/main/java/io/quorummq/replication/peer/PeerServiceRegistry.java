@@ -28,8 +28,6 @@ public final class PeerServiceRegistry {
     /** The maximum number of concurrent calls. A waiting call holds its request in memory, but no thread. */
     private static final int CALLS_MAX = 10_000;
 
-    private static final int SHOWN = 8;
-
     private final UUID cluster;
     private final Executor executor;
     private final Executor briefCalls;
@@ -133,10 +131,9 @@ public final class PeerServiceRegistry {
 
     private CompletableFuture<byte[]> run(@Nullable String caller, @Nullable String name, byte[] request) {
         if (!cluster.toString().equals(caller)) {
-            // Do not reveal the whole ID: without TLS, anyone who knows it can make calls.
-            return CompletableFuture.failedFuture(new PeerRejectedException(
-                    "this node belongs to cluster " + cluster.toString().substring(0, SHOWN) + "…" + ", the caller to "
-                            + (caller == null ? "none" : caller)));
+            return CompletableFuture.failedFuture(
+                    new PeerRejectedException("this node belongs to cluster " + ClusterIds.shortForm(cluster)
+                            + ", the caller to " + (caller == null ? "none" : ClusterIds.shortForm(caller))));
         }
         var service = name == null ? null : services.get(name);
         if (service == null) {

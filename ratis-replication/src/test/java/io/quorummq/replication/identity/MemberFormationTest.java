@@ -219,13 +219,16 @@ final class MemberFormationTest {
 
         assertThatThrownBy(() -> machines.start("n1"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("belongs to cluster " + new UUID(8, 8));
+                .hasMessageContaining("belongs to cluster 00000000")
+                .hasMessageNotContaining(new UUID(8, 8).toString());
     }
 
     @Test
     void rejectsTokenOfAnotherClusterOrNodeWithoutChanges() {
         machines.files("n1").write(new BootstrapToken(new UUID(8, 8), "n1", Map.of("n1", new UUID(1, 1))));
-        assertThatThrownBy(() -> machines.start("n1")).hasMessageContaining("belongs to cluster " + new UUID(8, 8));
+        assertThatThrownBy(() -> machines.start("n1"))
+                .hasMessageContaining("belongs to cluster 00000000")
+                .hasMessageNotContaining(new UUID(8, 8).toString());
 
         machines.files("n2").write(machines.files("n3").token().orElseThrow());
         assertThatThrownBy(() -> machines.start("n2")).hasMessageContaining("is for node n3");
@@ -241,7 +244,9 @@ final class MemberFormationTest {
         machines.files("n2")
                 .write(new MemberIdentity(cluster.clusterId(), "n3", new UUID(1, 3), State.MEMBER, Map.of()));
 
-        assertThatThrownBy(() -> machines.start("n1")).hasMessageContaining("belongs to cluster " + new UUID(8, 8));
+        assertThatThrownBy(() -> machines.start("n1"))
+                .hasMessageContaining("belongs to cluster 00000000")
+                .hasMessageNotContaining(new UUID(8, 8).toString());
         assertThatThrownBy(() -> machines.start("n2")).hasMessageContaining("is the data of node n3");
     }
 

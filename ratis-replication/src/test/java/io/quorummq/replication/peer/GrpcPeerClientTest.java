@@ -157,7 +157,7 @@ final class GrpcPeerClientTest {
                 .hasCauseInstanceOf(PeerRejectedException.class)
                 .hasMessageContaining(
                         "this node belongs to cluster " + cluster.toString().substring(0, 8))
-                .hasMessageContaining(", the caller to " + other)
+                .hasMessageContaining(", the caller to " + ClusterIds.shortForm(other))
                 .satisfies(refused -> assertThat(refused.getMessage()).doesNotContain(cluster.toString()));
     }
 

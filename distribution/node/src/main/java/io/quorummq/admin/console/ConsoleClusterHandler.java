@@ -55,6 +55,7 @@ public final class ConsoleClusterHandler {
     /** Returns the status of the cluster. Only the users of the default tenant see its shards. */
     CompletableFuture<byte[]> status(Credential user) {
         var status = send(AdminCommands.status(false))
+                .thenApply(TenantClusterView::withoutIds)
                 .thenApply(all -> user.hasFullAccess() ? all : TenantClusterView.withoutNames(all));
         return user.tenant().isDefault()
                 ? status.thenCompose(all -> ClusterOverview.of(all, cluster))

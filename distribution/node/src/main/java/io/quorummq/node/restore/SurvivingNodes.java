@@ -19,6 +19,7 @@ import io.quorummq.replication.backup.ShardOrigin;
 import io.quorummq.replication.backup.StoppedReplica;
 import io.quorummq.replication.consensus.ShardId;
 import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.store.Generation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,8 +67,9 @@ public final class SurvivingNodes implements AutoCloseable {
             for (var home : this.homes) {
                 var own = ClusterConfiguration.read(home.cluster()).clusterId();
                 if (!own.equals(cluster)) {
-                    throw new ConfigurationException(home.directory() + " belongs to cluster " + own + ", but "
-                            + homes.get(0).directory() + " belongs to cluster " + cluster);
+                    throw new ConfigurationException(home.directory() + " belongs to cluster "
+                            + ClusterIds.shortForm(own) + ", but "
+                            + homes.get(0).directory() + " belongs to cluster " + ClusterIds.shortForm(cluster));
                 }
                 InstanceDirectoryLock.forReading(home).ifPresent(locks::add);
             }

@@ -15,6 +15,7 @@ import io.quorummq.core.thread.Futures;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.archive.HistoryDivergedException;
 import io.quorummq.replication.identity.NodeLabel;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
@@ -47,7 +48,8 @@ record PrimaryCommands(
     private byte[] read(SiteCommand.LogRequest request) throws Exception {
         var standby = files.state().other().cluster();
         if (!request.cluster().equals(standby)) {
-            throw new PeerRejectedException("its standby is cluster " + standby + ", not cluster " + request.cluster());
+            throw new PeerRejectedException("its standby is cluster " + ClusterIds.shortForm(standby) + ", not cluster "
+                    + ClusterIds.shortForm(request.cluster()));
         }
         if (request.level() < level.current()) {
             throw new PeerRejectedException("the primary is at feature level " + level.current()

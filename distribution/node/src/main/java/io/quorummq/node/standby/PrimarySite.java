@@ -30,6 +30,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -338,7 +339,7 @@ public final class PrimarySite implements NodeService {
             LOG.warn(
                     "Node {} of cluster {} knows of a newer primary, so this node stops serving and becomes a standby",
                     node.node(),
-                    node.site().cluster());
+                    ClusterIds.shortForm(node.site().cluster()));
         } else if (node.site().cluster().equals(cluster.clusterId())) {
             tracker.heardSibling(node);
         } else if (!node.role().isPromoted()) {

@@ -2,6 +2,7 @@
 package io.quorummq.control.site;
 
 import io.quorummq.core.thread.Futures;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.NodeAddress;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +49,9 @@ public record SiteSurvey(List<NodeEntry> local, List<NodeEntry> remote) {
                                     : status.site().cluster().equals(site.cluster())
                                             ? ""
                                             : "it belongs to cluster "
-                                                    + status.site().cluster() + ", not to cluster " + site.cluster();
+                                                    + ClusterIds.shortForm(
+                                                            status.site().cluster()) + ", not to cluster "
+                                                    + ClusterIds.shortForm(site.cluster());
                             return new NodeEntry(
                                     node.getKey(),
                                     node.getValue(),

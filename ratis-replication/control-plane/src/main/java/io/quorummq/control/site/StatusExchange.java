@@ -2,6 +2,7 @@
 package io.quorummq.control.site;
 
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerService;
 import java.time.Duration;
@@ -80,8 +81,8 @@ public final class StatusExchange {
                 files.update(state -> state.withOther(site));
             }
         } else if (!site.cluster().equals(own.get().site().cluster())) {
-            throw new IllegalArgumentException(
-                    "the caller belongs to cluster " + site.cluster() + ", which is neither of the paired sites");
+            throw new IllegalArgumentException("the caller belongs to cluster " + ClusterIds.shortForm(site.cluster())
+                    + ", which is neither of the paired sites");
         }
         Optional.ofNullable(site.nodes().get(node.node()))
                 .ifPresent(address -> contacts.put(address, client.scheduler().nanoTime()));

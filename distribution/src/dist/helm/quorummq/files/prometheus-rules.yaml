@@ -321,6 +321,13 @@ groups:
         annotations:
           summary: 'Pushes to {{ $value }} HTTP endpoints are failing'
           description: 'See the logs of the leaders for the affected subscriptions.'
+      - alert: QuorumMQQueueMetricsMissing
+        expr: max by (job) (quorummq_raft_leader) == 1 unless on (job) quorummq_queues
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Prometheus gets no metrics of the queues of {{ $labels.job }}'
+          description: 'The other queue alerts cannot fire. Scrape /metrics/private as a user with the role quorummq-viewer.'
       - alert: QuorumMQQueuesOmitted
         expr: sum by (job) (max without (instance) (quorummq_queues_omitted)) > 0
         for: 15m

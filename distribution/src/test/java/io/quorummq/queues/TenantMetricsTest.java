@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
 import io.quorummq.queues.SharedTenantNode.User;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -45,6 +48,9 @@ final class TenantMetricsTest {
             assertThat(get(shared, "/metrics", "").body())
                     .contains(visible("orders"), "address=\"eu.sales\"", "quorummq_raft_term")
                     .doesNotContain(named(first), named(second));
+            assertThat(anonymousMetricsAt(shared, "broker.example"))
+                    .contains("quorummq_raft_term")
+                    .doesNotContain("orders", "eu.sales", "queue=", "tenant=", named(first), operator.id);
             assertThat(get(shared, "/metrics/private", basic(operator)).body())
                     .contains(visible("orders"), "quorummq_raft_term")
                     .contains(visible(first.address("orders")), visible(second.address("orders")));
@@ -68,6 +74,14 @@ final class TenantMetricsTest {
             }
             assertThat(get(shared, "/metrics/private", basic(user)).body()).contains(named(user));
             assertThat(get(shared, "/health/ready", "").statusCode()).isEqualTo(200);
+        }
+    }
+
+    /** Asks as a proxy on the node's machine does for another machine. */
+    private static String anonymousMetricsAt(SharedTenantNode shared, String host) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), shared.node.port(Port.ADMIN))) {
+            socket.getOutputStream().write(("GET /metrics HTTP/1.0\r\nHost: " + host + "\r\n\r\n").getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }
 

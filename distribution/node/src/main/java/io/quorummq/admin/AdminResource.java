@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
 
 /** Defines the health and metrics endpoints of the admin port. */
@@ -24,13 +23,13 @@ public final class AdminResource {
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
     private final Health health;
-    private final Optional<Supplier<String>> publicMetrics;
+    private final Optional<Function<Request, String>> publicMetrics;
     private final Function<Request, CompletionStage<String>> privateMetrics;
 
     AdminResource(
             AdminSettings settings,
             Health health,
-            Supplier<String> publicMetrics,
+            Function<Request, String> publicMetrics,
             Function<Request, CompletionStage<String>> privateMetrics) {
         this.health = health;
         this.publicMetrics = settings.areMetricsPublic() ? Optional.of(publicMetrics) : Optional.empty();
@@ -68,9 +67,9 @@ public final class AdminResource {
     /** Returns the node's metrics in the Prometheus text format. */
     @GET
     @Path("metrics")
-    public Response metrics() {
+    public Response metrics(ContainerRequestContext context) {
         return publicMetrics
-                .map(metrics -> response(Status.OK, PROMETHEUS, metrics.get()))
+                .map(metrics -> response(Status.OK, PROMETHEUS, metrics.apply(requestOf(context))))
                 .orElseGet(() -> response(
                         Status.FORBIDDEN,
                         TEXT,
@@ -82,10 +81,14 @@ public final class AdminResource {
     @GET
     @Path("metrics/private")
     public CompletionStage<Response> privateMetrics(ContainerRequestContext context) {
-        return CompletableFuture.completedFuture((Request) context.getProperty(Request.class.getName()))
+        return CompletableFuture.completedFuture(requestOf(context))
                 .thenCompose(privateMetrics)
                 .thenApply(metrics -> response(Status.OK, PROMETHEUS, metrics))
                 .exceptionally(AdminResource::rejectLogin);
+    }
+
+    private static Request requestOf(ContainerRequestContext context) {
+        return (Request) context.getProperty(Request.class.getName());
     }
 
     private static Response rejectLogin(Throwable failure) {

@@ -27,6 +27,7 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.Callback;
@@ -60,7 +61,7 @@ public final class AdminServer implements AutoCloseable {
         this(
                 settings,
                 health,
-                metrics,
+                anybody -> metrics.get(),
                 anybody -> CompletableFuture.completedFuture(metrics.get()),
                 (request, response, callback) -> false);
     }
@@ -68,14 +69,14 @@ public final class AdminServer implements AutoCloseable {
     /**
      * Creates a server that is not yet listening.
      *
-     * @param metrics supplies the public metrics in the Prometheus text format
+     * @param metrics supplies the metrics for a request without a login, in the Prometheus text format
      * @param privateMetrics supplies the metrics for the credential of a request, in the same format
      * @param console gets the first chance to handle each request, and must not block the thread
      */
     public AdminServer(
             AdminSettings settings,
             Health health,
-            Supplier<String> metrics,
+            Function<Request, String> metrics,
             Function<Request, CompletionStage<String>> privateMetrics,
             Request.Handler console) {
         this.settings = settings;
@@ -104,6 +105,12 @@ public final class AdminServer implements AutoCloseable {
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(HEADER_BYTES_MAX);
         http.setHeaderCacheSize(0); // The cache would take 100 KB per connection.
+        if (contexts != null) {
+            // Prometheus requests the IP address of a pod, and verifies the certificate against a configured name.
+            var secured = new SecureRequestCustomizer();
+            secured.setSniHostCheck(false);
+            http.addCustomizer(secured);
+        }
         var connector = new ServerConnector(
                 server, 1, 1, AbstractConnectionFactory.getFactories(contexts, new HttpConnectionFactory(http)));
         connector.setHost(settings.host());

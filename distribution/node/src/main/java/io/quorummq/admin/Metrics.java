@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorummq.admin.console.ConsoleRequestContext;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.tenant.TenantName;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +75,13 @@ public final class Metrics implements AutoCloseable {
     /** Registers a callback that runs before each scrape. */
     public void beforeScrape(Runnable refresh) {
         refreshes.add(refresh);
+    }
+
+    /** Returns the metrics for a request without a login. Only a local client gets those that have names of queues. */
+    public String scrapeAnonymously(Request request) {
+        return ConsoleRequestContext.of(request).isLocal()
+                ? scrape()
+                : "# Other machines get the metrics of queues from /metrics/private, with a login.\n" + scrapeNode();
     }
 
     /** Returns the current metrics of the node and of the default tenant's queues. */

@@ -47,7 +47,7 @@ final class AdminService implements NodeService {
         server = new AdminServer(
                 settings,
                 health,
-                metrics::scrape,
+                metrics::scrapeAnonymously,
                 request ->
                         new BasicAuthAuthenticator(logins).authenticate(request).thenApply(metrics::scrapeFor),
                 console);

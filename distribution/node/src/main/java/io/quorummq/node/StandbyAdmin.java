@@ -66,7 +66,7 @@ final class StandbyAdmin implements Health, AutoCloseable {
         var opened = new AdminServer(
                 settings,
                 this,
-                metrics::scrape,
+                metrics::scrapeAnonymously,
                 request -> logins.authenticate(request).thenApply(metrics::scrapeFor),
                 (request, response, callback) -> false);
         try {

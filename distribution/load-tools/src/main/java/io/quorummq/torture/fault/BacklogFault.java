@@ -22,7 +22,7 @@ final class BacklogFault implements Fault {
     private static final int BALLAST_MEGABYTES_MAX = 1024;
     private static final double LEFT_SHARE_MAX = 0.05;
     private static final double LEFT_MIN = 2000;
-    private static final String WAITING = "quorummq_queue_messages{";
+    private static final int QUEUES_PER_PAGE = 50;
 
     private final Duration max;
 
@@ -96,8 +96,20 @@ final class BacklogFault implements Fault {
         return added;
     }
 
-    private static double queuedMessages(FaultContext context) throws Exception {
-        return context.cluster().awaitLeader(FaultWaits.RECOVERY_MAX).metric(WAITING);
+    private static long queuedMessages(FaultContext context) throws Exception {
+        var messages = 0L;
+        try (var cmq = context.cluster().cmq(context.cluster().awaitLeader(FaultWaits.RECOVERY_MAX))) {
+            for (var offset = 0; ; offset += QUEUES_PER_PAGE) {
+                var page = cmq.listQueue("", offset, QUEUES_PER_PAGE).get().queues();
+                for (var entry : page) {
+                    var queue = cmq.queueAttributes(entry.queueName()).get();
+                    messages += queue.activeMessages() + queue.inactiveMessages() + queue.delayedMessages();
+                }
+                if (page.size() < QUEUES_PER_PAGE) {
+                    return messages;
+                }
+            }
+        }
     }
 
     private static boolean hasDiskSpace(FaultContext context) {

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param host the value of the Host header
  */
-record ConsoleRequestContext(boolean isTls, InetAddress client, String host) {
+public record ConsoleRequestContext(boolean isTls, InetAddress client, String host) {
     /**
      * Matches loopback host names. Names are never resolved, because a name that a third party's DNS points at this
      * machine must not be trusted (DNS rebinding).
      */
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
 
-    static ConsoleRequestContext of(Request request) {
+    public static ConsoleRequestContext of(Request request) {
         var connection = request.getConnectionMetaData();
         // Check the connection itself, because a client can claim any scheme in the request line.
         var isTls = connection.getConnection().getEndPoint().isSecure();
@@ -35,13 +35,17 @@ record ConsoleRequestContext(boolean isTls, InetAddress client, String host) {
 
     /**
      * Returns whether the connection uses TLS or loopback, so that keys and messages never cross a network in
-     * plaintext. With TLS, Jetty validates the host name against the certificate.
+     * plaintext.
      */
     boolean isPrivate() {
+        return isTls || isLocal();
+    }
+
+    /** Returns whether the client is on this machine and has asked for a loopback name, unlike a typical proxy. */
+    public boolean isLocal() {
         // A port that a container publishes on its host's loopback is reached from the address of a gateway.
-        return isTls
-                || ((client.isLoopbackAddress() || TrialMode.isEnabled())
-                        && LOOPBACK.matcher(host).matches());
+        return (client.isLoopbackAddress() || TrialMode.isEnabled())
+                && LOOPBACK.matcher(host).matches();
     }
 
     void requirePrivate() {

@@ -40,7 +40,8 @@ clusterDomain: cluster.local
 
 tls:
   clients:
-    enabled: false
+    # true or false. If null, a new release has TLS and an existing one keeps its ports.
+    enabled: null
     # A Secret with tls.crt and tls.key. Generated if empty.
     existingSecret: ""
     # Further names for a generated certificate.
@@ -81,7 +82,14 @@ backup:
 
 monitoring:
   # The first two need the Prometheus Operator.
-  serviceMonitor: {enabled: false, interval: 15s, labels: {}}
+  serviceMonitor:
+    enabled: false
+    interval: 15s
+    labels: {}
+    # A Secret with secret-id and secret-key of the user that reads the metrics of queues. Generated if empty.
+    existingSecret: ""
+    # How Prometheus verifies the certificate for clients. By default, with ca.crt of its Secret and the name of the Service.
+    tlsConfig: {}
   prometheusRule: {enabled: false, labels: {}}
   dashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
 

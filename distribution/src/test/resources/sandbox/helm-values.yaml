@@ -1,8 +1,6 @@
 heap: 256m
 javaOptions: -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
 zones: {enabled: true}
-tls:
-  clients: {enabled: true}
 logins:
   external:
     existingSecret: logins

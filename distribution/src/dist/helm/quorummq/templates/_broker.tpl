@@ -48,14 +48,16 @@ added if it is missing, and stores the result in xml.
 {{- end -}}
 {{- $settings := dict -}}
 
-{{- if .Values.tls.clients.enabled -}}
+{{- if include "quorummq.clientTls" . -}}
 {{- $tls := "sslEnabled=true;keyStoreType=PKCS12;keyStorePath=/tmp/clients.p12;keyStorePassword=quorummq" -}}
 {{- range $name, $port := dict "core" 61617 "amqp" 5671 -}}
-{{- $plain := regexFind (printf "<acceptor name=\"%s\">[^<?]*\\?[^<]*" $name) $xml | required (printf "tls.clients.enabled is true, but files.\"broker.xml\" has no acceptor '%s' whose options the encrypted one can copy" $name) -}}
+{{- $plain := regexFind (printf "<acceptor name=\"%s\">[^<?]*\\?[^<]*" $name) $xml | required (printf "clients have TLS, but files.\"broker.xml\" has no acceptor '%s' whose options the encrypted one can copy; add it, or set tls.clients.enabled to false" $name) -}}
 {{- $options := (splitn "?" 2 $plain)._1 -}}
 {{- $xml = replace "</acceptors>" (printf "  <acceptor name=\"%s-tls\">tcp://0.0.0.0:%d?%s;%s</acceptor>\n    </acceptors>" $name $port $tls $options) $xml -}}
 {{- end -}}
 {{- $_ := set $settings "CmqBridge" (dict "endpoints" "https://0.0.0.0:8443" "key-store" "/tmp/clients.p12" "key-store-password" "quorummq") -}}
+{{- end -}}
+{{- if include "quorummq.clientTlsSecret" . -}}
 {{- $_ := set $settings "AdminPlugin" (dict "https-port" 9443 "key-store" "/tmp/clients.p12" "key-store-password" "quorummq") -}}
 {{- end -}}
 

@@ -43,17 +43,55 @@ labels:
 annotations: {helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: "Prune=false,Delete=false"}
 {{- end -}}
 
+{{/*
+Is not empty if clients have TLS. Unless a value decides, an existing release keeps what its Service shows, and a
+reinstalled one what its kept Secrets show. A tool that can look up neither sets clusterId. The chart does not guess
+then, because it could close the ports of running clients.
+*/}}
+{{- define "quorummq.clientTls" -}}
+{{- $name := include "quorummq.name" . -}}
+{{- $clients := .Values.tls.clients -}}
+{{- if kindIs "bool" $clients.enabled -}}
+{{- if $clients.enabled }}true{{ end -}}
+{{- else if lookup "v1" "Service" .Release.Namespace $name -}}
+{{- range (lookup "v1" "Service" .Release.Namespace $name).spec.ports }}{{ if eq .name "https" }}true{{ end }}{{ end -}}
+{{- else if lookup "v1" "Secret" .Release.Namespace (print $name "-id") -}}
+{{- if or $clients.existingSecret (lookup "v1" "Secret" .Release.Namespace (print $name "-client-tls")) }}true{{ end -}}
+{{- else if .Values.clusterId -}}
+{{- fail "clusterId is set, but tls.clients.enabled is not; set it to true for a new release, or to false to keep the unencrypted ports of an existing one" -}}
+{{- else -}}
+true
+{{- end -}}
+{{- end -}}
+
+{{/* The Secret with the certificate for clients. Prometheus needs it to log in, even if no other client has TLS. */}}
+{{- define "quorummq.clientTlsSecret" -}}
+{{- if or (include "quorummq.clientTls" .) .Values.monitoring.serviceMonitor.enabled -}}
+{{ .Values.tls.clients.existingSecret | default (print (include "quorummq.name" .) "-client-tls") }}
+{{- end -}}
+{{- end -}}
+
+{{/* The Secret with the credential of Prometheus, if there is a ServiceMonitor. */}}
+{{- define "quorummq.metricsSecret" -}}
+{{- if .Values.monitoring.serviceMonitor.enabled -}}
+{{ .Values.monitoring.serviceMonitor.existingSecret | default (print (include "quorummq.name" .) "-metrics") }}
+{{- end -}}
+{{- end -}}
+
 {{/* The client ports by name. */}}
 {{- define "quorummq.clientPorts" -}}
-{{- if or (not .Values.tls.clients.enabled) .Values.tls.clients.keepPlaintext }}
+{{- $hasTls := include "quorummq.clientTls" . }}
+{{- if or (not $hasTls) .Values.tls.clients.keepPlaintext }}
 cmq: 8080
 core: 61616
 amqp: 5672
 {{- end }}
-{{- if .Values.tls.clients.enabled }}
+{{- if $hasTls }}
 https: 8443
 core-tls: 61617
 amqps: 5671
+{{- end }}
+{{- if include "quorummq.clientTlsSecret" . }}
 console: 9443
 {{- end }}
 {{- end -}}

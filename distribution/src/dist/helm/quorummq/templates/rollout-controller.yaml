@@ -48,5 +48,12 @@ spec:
           resources: {{ .Values.rollout.resources | default (dict "requests" (dict "cpu" "100m" "memory" "384Mi") "limits" (dict "memory" "384Mi")) | toJson }}
           volumeMounts:
             {{- include "quorummq.volumeMounts" . | nindent 12 }}
+            {{- if include "quorummq.metricsSecret" . }}
+            - {name: metrics, mountPath: /etc/quorummq/metrics, readOnly: true}
+            {{- end }}
       volumes:
         {{- include "quorummq.volumes" . | nindent 8 }}
+        {{- with include "quorummq.metricsSecret" . }}
+        - name: metrics
+          secret: {secretName: {{ quote . }}}
+        {{- end }}

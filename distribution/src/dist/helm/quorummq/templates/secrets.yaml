@@ -34,6 +34,11 @@ data:
 {{- include "quorummq.generatedSecret" (list . "-admin" (dict "secret-id" (print "AKID" (randAlphaNum 32)) "secret-key" (randAlphaNum 32))) }}
 {{- end }}
 
+{{- if and (include "quorummq.metricsSecret" .) (not .Values.monitoring.serviceMonitor.existingSecret) }}
+{{- /* The ID is random, because a restored cluster has the user of another release. */}}
+{{- include "quorummq.generatedSecret" (list . "-metrics" (dict "secret-id" (print "prometheus-" (randNumeric 8)) "secret-key" (randAlphaNum 32))) }}
+{{- end }}
+
 {{- if not .Values.tls.nodes.existingSecret }}
 {{- /* A node reads only PKCS#8 keys, and Ed25519 is the only type that Helm writes in that format. */}}
 {{- $authority := genCAWithKey (print $name " nodes") $days (genPrivateKey "ecdsa") }}
@@ -41,7 +46,7 @@ data:
 {{- include "quorummq.generatedSecret" (list . "-node-tls" (dict "ca.crt" $authority.Cert "tls.crt" $issued.Cert "tls.key" $issued.Key)) }}
 {{- end }}
 
-{{- if and .Values.tls.clients.enabled (not .Values.tls.clients.existingSecret) }}
+{{- if and (include "quorummq.clientTlsSecret" .) (not .Values.tls.clients.existingSecret) }}
 {{- $service := print $name "." .Release.Namespace }}
 {{- $names := list "localhost" $name $service (print $service ".svc") (print $service ".svc." .Values.clusterDomain) (print "*." (include "quorummq.nodesDomain" .)) }}
 {{- $authority := genCA (print $name " clients") $days }}
@@ -49,6 +54,6 @@ data:
 {{- include "quorummq.generatedSecret" (list . "-client-tls" (dict "ca.crt" $authority.Cert "tls.crt" $issued.Cert "tls.key" $issued.Key)) }}
 {{- end }}
 
-{{- if and .Values.tls.clients.existingSecret (not .Values.tls.clients.enabled) }}
-{{- fail "tls.clients.existingSecret is set, but tls.clients.enabled is false; set it to true" }}
+{{- if and .Values.tls.clients.existingSecret (not (include "quorummq.clientTlsSecret" .)) }}
+{{- fail "tls.clients.existingSecret is set, but tls.clients.enabled is false, or unset for a release without TLS; set it to true" }}
 {{- end }}

@@ -13,6 +13,9 @@ spec:
     - {name: raft, port: 7400, targetPort: raft}
     - {name: relay, port: 17400, targetPort: relay}
     - {name: admin, port: 9090, targetPort: admin}
+    {{- if .Values.monitoring.serviceMonitor.enabled }}
+    - {name: console, port: 9443, targetPort: console}
+    {{- end }}
 ---
 # The address for clients of all protocols. Every ready node accepts every client.
 apiVersion: v1

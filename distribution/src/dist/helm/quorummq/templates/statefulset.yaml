@@ -1,4 +1,5 @@
 {{- $name := include "quorummq.name" . }}
+{{- $certificate := include "quorummq.clientTlsSecret" . }}
 {{- $hasBackups := or .Values.backup.enabled .Values.backup.restoreFrom }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -60,7 +61,7 @@ spec:
             {{- if or .Values.heap .Values.javaOptions }}
             - {name: QUORUMMQ_JAVA_OPTS, value: {{ list (and .Values.heap (print "-Xmx" .Values.heap)) .Values.javaOptions | compact | join " " | quote }}}
             {{- end }}
-            {{- if and .Values.tls.clients.enabled (not .Values.tls.clients.keepPlaintext) }}
+            {{- if and (include "quorummq.clientTls" .) (not .Values.tls.clients.keepPlaintext) }}
             # The unencrypted ports serve only commands in the pod.
             - {name: QUORUMMQ_HOST, value: 127.0.0.1}
             {{- end }}
@@ -103,7 +104,7 @@ spec:
             - {name: etc, mountPath: /etc/quorummq/etc}
             - {name: admin, mountPath: /etc/quorummq/admin, readOnly: true}
             - {name: formed, mountPath: /etc/quorummq/formed, readOnly: true}
-            {{- if .Values.tls.clients.enabled }}
+            {{- if $certificate }}
             - {name: client-tls, mountPath: /etc/quorummq/client-tls, readOnly: true}
             {{- end }}
             {{- if $hasBackups }}
@@ -133,9 +134,9 @@ spec:
           secret: {secretName: {{ .Values.logins.admin.existingSecret | default (print $name "-admin") | quote }}}
         - name: formed
           configMap: {name: {{ $name }}-formed, optional: true}
-        {{- if .Values.tls.clients.enabled }}
+        {{- if $certificate }}
         - name: client-tls
-          secret: {secretName: {{ .Values.tls.clients.existingSecret | default (print $name "-client-tls") | quote }}}
+          secret: {secretName: {{ quote $certificate }}}
         {{- end }}
         {{- if $hasBackups }}
         - name: backup

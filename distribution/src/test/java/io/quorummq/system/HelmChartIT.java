@@ -94,9 +94,47 @@ final class HelmChartIT {
     @Test
     void existingSecretsMakeEveryRenderingTheSame() throws Exception {
         var values = "clusterId=4e21b2cd-f8e1-4f64-ba5e-1cf1b90b2a55,logins.admin.existingSecret=a,"
-                + "tls.nodes.existingSecret=b,tls.clients.enabled=true,tls.clients.existingSecret=c";
+                + "tls.nodes.existingSecret=b,tls.clients.enabled=true,tls.clients.existingSecret=c,"
+                + "monitoring.serviceMonitor.enabled=true,monitoring.serviceMonitor.existingSecret=d";
 
         assertThat(render(values)).isNotEmpty().isEqualTo(render(values));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "replicas=3,                     amqps core-tls https",
+        "tls.clients.keepPlaintext=true, amqp amqps cmq core core-tls https",
+        "tls.clients.enabled=false,      amqp cmq core"
+    })
+    void newReleaseHasOnlyTlsPortsByDefault(String value, String ports) throws Exception {
+        assertThat(object(render(value), "Service", "quorummq").list("spec.ports"))
+                .map(port -> port.text("name"))
+                .containsExactly(ports.split(" "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void prometheusLogsInOverTlsForTheMetricsOfQueues(boolean clientsHaveTls) throws Exception {
+        var objects = render("monitoring.serviceMonitor.enabled=true,tls.clients.enabled=" + clientsHaveTls);
+
+        var scrape = object(objects, "ServiceMonitor", "quorummq-queues")
+                .list("spec.endpoints")
+                .get(0);
+        var login = scrape.text("basicAuth.password.name");
+        assertThat(object(objects, "Secret", login).map("data").get("secret-key"))
+                .isNotNull();
+        assertThat(object(objects, "Deployment", "quorummq-rollout").list("spec.template.spec.volumes"))
+                .anyMatch(volume -> volume.text("name").equals("metrics")
+                        && volume.text("secret.secretName").equals(login));
+        assertThat(object(objects, "Secret", scrape.text("tlsConfig.ca.secret.name"))
+                        .map("data")
+                        .get("ca.crt"))
+                .isNotNull();
+        assertThat(object(objects, "Service", "quorummq-nodes").named("spec.ports", scrape.text("port")))
+                .isPresent();
+        assertThat(evaluate(
+                        brokerXml(objects), "//*[contains(@class-name, 'AdminPlugin')]/*[@key='https-port']/@value"))
+                .isEqualTo("9443");
     }
 
     @Test
@@ -107,7 +145,8 @@ final class HelmChartIT {
                 + "plugins[0].className=io.quorummq.plugins.EventLogWriter"));
         var launcher = DistributionLauncher.assembled(scratch);
         launcher.run("create", "node");
-        Files.writeString(scratch.resolve("node/etc/broker.xml"), xml);
+        var keyStore = TestKeyStore.create(scratch, "quorummq");
+        Files.writeString(scratch.resolve("node/etc/broker.xml"), xml.replace("/tmp/clients.p12", keyStore.toString()));
 
         var check = launcher.run("check", "node");
 
@@ -142,7 +181,8 @@ final class HelmChartIT {
                 </core>""".formatted(element.replace("PLUGIN", plugin)));
 
         var xml = brokerXml(render(
-                "backup.enabled=true,backup.keep=3,protocols={CORE,MQTT}", "--set-file=files.broker\\.xml=" + file));
+                "tls.clients.enabled=false,backup.enabled=true,backup.keep=3,protocols={CORE,MQTT}",
+                "--set-file=files.broker\\.xml=" + file));
 
         assertThat(evaluate(xml, "count(//property[@key='keep'])")).isEqualTo("1");
         assertThat(evaluate(xml, "//*[@class-name='" + plugin + "']/property[@key='keep']/@value"))
@@ -202,7 +242,8 @@ final class HelmChartIT {
             replicas=2                                     | replicas
             heap=1Gi                                       | heap
             tls.enabled=true                               | enabled
-            tls.clients.existingSecret=mine                | tls.clients.enabled is false
+            tls.clients.enabled=false,tls.clients.existingSecret=mine | tls.clients.enabled is false
+            clusterId=4e21b2cd-f8e1-4f64-ba5e-1cf1b90b2a55 | but tls.clients.enabled is not
             logins.external.rules.user\\.alice=roles=shop  | logins.external.existingSecret is empty
             backup.restoreFrom=monday                      | backup.existingClaim is empty
             files.broker\\.xml=<configuration/>            | has no </acceptors>

@@ -59,10 +59,10 @@ final class HelmScenario {
         assertThat(receiveAll()).containsAll(confirmed);
     }
 
-    /** Uses the default values, which have one shard, and installs a fourth node along with the first three. */
+    /** Uses one shard and no TLS, which a reinstallation and an upgrade keep, and installs a fourth node along with the first three. */
     void runWithDefaults() throws Exception {
         var install = "install quorummq helm/quorummq" + SMALL_NODES;
-        helm(install + ",replicas=4");
+        helm(install + ",replicas=4,tls.clients.enabled=false");
         machine.run(exec("quorummq-3", "quorummq queue create orders"));
         machine.run(exec("quorummq-3", "quorummq send orders kept"));
         kubernetes.run("helm uninstall quorummq");
@@ -74,6 +74,7 @@ final class HelmScenario {
 
         assertThat(machine.run(exec("quorummq-1", "quorummq receive orders"))).contains("kept");
         machine.run("bash -c ': </dev/tcp/quorummq.shop/8080 </dev/tcp/quorummq.shop/5672'");
+        assertThat(portsAfterUpgradeWithoutValues()).contains("name: amqp,").doesNotContain("amqps");
     }
 
     /** Helm applies the other objects if the API server rejects one. The partition saves the time for two pods. */
@@ -109,6 +110,11 @@ final class HelmScenario {
         helm(UPGRADE + "image.tag=next");
         assertThat(images()).isEqualTo("quorummq:local quorummq:local quorummq:next");
         rollsBackTo(1);
+    }
+
+    private String portsAfterUpgradeWithoutValues() throws Exception {
+        return kubernetes.run(
+                "helm upgrade quorummq helm/quorummq --reset-values --dry-run=server | grep 'targetPort'");
     }
 
     private void upgradeIsRejected(String value, String kind) throws Exception {
@@ -160,6 +166,7 @@ final class HelmScenario {
                 .contains("no contraband");
         machine.run("grep -a lib/library.jar /proc/$(cat /run/pods/quorummq-0/pid)/cmdline >/dev/null");
         sendsWithJms();
+        assertThat(portsAfterUpgradeWithoutValues()).contains("amqps").doesNotContain("name: amqp,");
         assertThat(machine.attempt("curl -m 5 http://quorummq.shop:8080").exitCode())
                 .as("curl's exit code for a refused connection")
                 .isEqualTo(7);

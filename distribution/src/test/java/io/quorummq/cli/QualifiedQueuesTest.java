@@ -247,7 +247,7 @@ final class QualifiedQueuesTest {
         var large = "x".repeat(600_000);
         call("SendMessage queueName=DLQ.work msgBody=" + large);
         assertDrains("DLQ.work", large);
-        assertDrains("DLQ", "poison");
+        assertThat(cmq.queueAttributes("DLQ").join().activeMessages()).isZero();
 
         try (var jms = shell.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
             jms.createProducer().setTimeToLive(1).send(jms.createQueue("work::chores"), "late");

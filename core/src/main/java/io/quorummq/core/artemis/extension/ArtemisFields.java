@@ -155,6 +155,13 @@ public final class ArtemisFields {
     public static final VarHandle CORE_CHANNELS = handle(RemotingConnectionImpl.class, "channels", Map.class);
     public static final VarHandle CORE_PACKET_ACTOR =
             handle(ServerSessionPacketHandler.class, "packetActor", Actor.class);
+    public static final VarHandle CONSUMER_PRE_ACKNOWLEDGES =
+            handle(ServerConsumerImpl.class, "preAcknowledge", boolean.class);
+    public static final PrivateField CONSUMER_STREAMS = named(ServerConsumerImpl.class, "supportLargeMessage");
+    public static final PrivateField CONSUMER_STREAM = named(ServerConsumerImpl.class, "largeMessageDeliverer");
+    public static final PrivateField STREAM_REFERENCE =
+            named(type(ServerConsumerImpl.class.getName() + "$CoreLargeMessageDeliverer"), "ref");
+    public static final PrivateField AMQP_SERVER_SESSION = named(AMQPSessionCallback.class, "serverSession");
     public static final VarHandle AMQP_SESSION_EXECUTOR =
             handle(AMQPSessionCallback.class, "sessionExecutor", Executor.class);
     public static final VarHandle MQTT_ACTOR = handle(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);

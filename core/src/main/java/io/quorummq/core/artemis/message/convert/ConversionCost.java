@@ -44,6 +44,9 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
         if (!isLarge(message)) {
             return NONE;
         }
+        if (WholeBodies.applyTo(message, consumer)) {
+            return new ConversionCost(WholeBodies.COPIES * message.getWholeMessageSize(), 0);
+        }
         var format = WireFormat.of(consumer);
         var isSentAsStored = message instanceof AMQPMessage
                 ? format == WireFormat.AMQP

@@ -154,6 +154,9 @@ public final class ConvertingCallback implements SessionCallback {
     @Override
     public boolean hasCredits(ServerConsumer consumer, MessageReference ref) {
         browserEnds.offered(consumer);
+        if (session instanceof CoreSessionCallback) {
+            WholeBodies.prepare(consumer, ref.getMessage());
+        }
         return session.hasCredits(consumer, ref)
                 && DeliveryPermit.of(consumer).admits(ref)
                 && conversions.admits(consumer, ref);

@@ -54,6 +54,9 @@ final class CoreDeliveryConverter implements DeliveryConverter {
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws ConversionException, IOException {
         var format = WireFormat.of(consumer);
+        if (WholeBodies.applyTo(stored, consumer)) {
+            return DeliveryModes.core(stored, ofCore(CoreMessageCopier.of(stored.toCore()), format));
+        }
         return DeliveryModes.core(
                 stored, stored instanceof AMQPMessage amqp ? ofAmqp(amqp, format) : ofCore(stored.toCore(), format));
     }

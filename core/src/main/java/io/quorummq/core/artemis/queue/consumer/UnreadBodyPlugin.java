@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.consumer;
+
+import org.apache.activemq.artemis.core.server.impl.RefsOperation;
+import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
+import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
+import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.routing.Undeliverable;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a streamed message as a dead letter if its core consumer acknowledges it and closes before the whole body was sent.
+ * The application cannot have read it.
+ */
+public final class UnreadBodyPlugin implements ActiveMQServerConsumerPlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(UnreadBodyPlugin.class);
+    private static final String REASON = "the consumer closed before it had read the body";
+
+    private final ActiveMQServer server;
+
+    public UnreadBodyPlugin(ActiveMQServer server) {
+        this.server = server;
+    }
+
+    @Override
+    public void beforeCloseConsumer(ServerConsumer consumer, boolean failed) {
+        var stream = consumer instanceof ServerConsumerImpl ? ArtemisFields.CONSUMER_STREAM.get(consumer) : null;
+        if (stream == null || consumer.isBrowseOnly() || consumer.getQueue().isNonDestructive()) {
+            return;
+        }
+        var ref = (MessageReference) ArtemisFields.STREAM_REFERENCE.get(stream);
+        if (UnacknowledgedMessages.of(consumer).contains(ref)) {
+            return;
+        }
+        var session = server.getSessionByID(consumer.getSessionName());
+        var tx = session == null ? null : session.getCurrentTransaction();
+        var isUncommitted = tx != null
+                && tx.getProperty(TransactionPropertyIndexes.REFS_OPERATION) instanceof RefsOperation acknowledged
+                && acknowledged.getListOnConsumer(consumer.getID()).contains(ref);
+        // The transaction of a failed session is about to be rolled back.
+        if (!isUncommitted || !failed) {
+            keep(consumer, ref, isUncommitted ? tx : null);
+        }
+    }
+
+    private void keep(ServerConsumer consumer, MessageReference ref, @Nullable Transaction tx) {
+        var queue = consumer.getQueue();
+        var deadLetters = DeadLetters.of(server);
+        try {
+            var why = new Undeliverable(QueueAddress.destinationOf(queue), REASON, false, false);
+            if (!deadLetters.storeInstead(queue, ref.getMessage(), REASON, tx)
+                    && !deadLetters.storeUndeliverableCopy(ref.getMessage(), why, tx)) {
+                throw new IllegalStateException("no dead-letter queue accepts it");
+            }
+        } catch (Exception e) {
+            LOG.error("Queue {}: message {} is lost, because {}", queue.getName(), ref.getMessageID(), REASON, e);
+        }
+    }
+}

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.configuration.OpenWireDefaults;
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
+import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.connection.handshake.HttpTunnelCleaner;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
@@ -56,6 +57,7 @@ import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.queue.consumer.BrowserRules;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
+import io.quorummq.core.artemis.queue.consumer.UnreadBodyPlugin;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.seen.SeenEngine;
@@ -257,6 +259,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server.owners(),
                 server.returning(),
                 new BrowserRules(),
+                new UnreadBodyPlugin(server),
                 new ConversionSizeLimit(context.budget()),
                 new DeletedTemporaryQueues(),
                 server.abandonedAddresses(),
@@ -367,6 +370,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         new OpenWireTemporaryLookup(server, remote())
                 .interceptor()
                 .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        UnconfirmedProducers.openWireInterceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireBranches.interceptor(server).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireAck.splitter().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
@@ -388,6 +392,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         }
         try {
             new AcceptorChecks(configuration).requireOpen(server.getRemotingService());
+            UnconfirmedProducers.watchPermissions(server);
             context.parts().forEach(EnginePart::start);
         } catch (RuntimeException e) {
             close();

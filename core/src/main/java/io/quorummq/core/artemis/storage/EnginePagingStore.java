@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
+import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.RoutedCopy;
 import io.quorummq.core.artemis.storage.paging.HeldPagedMessages;
@@ -36,6 +37,7 @@ import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.paging.impl.PageReadWriter;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreFactoryNIO;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RouteContextList;
 import org.apache.activemq.artemis.core.settings.HierarchicalRepository;
@@ -59,6 +61,7 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
     private static final Logger LOG = LoggerFactory.getLogger(EnginePagingStore.class);
 
     private final PagingManager manager;
+    private final ActiveMQServer server;
     private final HierarchicalRepository<AddressSettings> allSettings;
     /** The pages that were deleted while earlier pages still exist. */
     private final Set<Long> deletedBetween = ConcurrentHashMap.newKeySet();
@@ -109,6 +112,7 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
         this.memory = engine.paging();
         this.summaries = new PageSummaryFiles(this, engine.level());
         this.manager = factory.getPagingManager();
+        this.server = engine.server();
         this.allSettings = engine.server().getAddressSettingsRepository();
     }
 
@@ -128,7 +132,11 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
             }
             return true;
         }
-        return super.checkMemory(runOnFailure, whenAvailable, whenBlocking, onBlocked);
+        var isAdmitted = super.checkMemory(runOnFailure, whenAvailable, whenBlocking, onBlocked);
+        if (!isAdmitted) {
+            UnconfirmedProducers.onEarlyRejection(server, "address " + getAddress() + " is full");
+        }
+        return isAdmitted;
     }
 
     /**

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.storage;
 import io.quorummq.core.artemis.message.PriorityLimit;
 import io.quorummq.core.artemis.message.unreadable.MessageRecords;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -19,6 +20,13 @@ public class EngineStorageManager extends JournalStorageManager {
                 server.getScheduledPool(),
                 server.getIOExecutorFactory(),
                 onCriticalError);
+    }
+
+    @Override
+    public void deleteLargeMessageBody(LargeServerMessage large) throws ActiveMQException {
+        if (!HeldBody.postponesDeletionOf(large)) {
+            super.deleteLargeMessageBody(large);
+        }
     }
 
     /** Artemis also fails if {@code _AMQ_ORIG_MESSAGE_ID}, which a producer can set, is not a number. */

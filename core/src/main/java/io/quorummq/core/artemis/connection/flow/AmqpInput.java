@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.connection.flow;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.memory.MemoryAlarm;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -37,7 +38,9 @@ public final class AmqpInput implements ProtocolInput {
 
     /** Records a message that is about to be queued in the executor of its session. */
     public void onMessage(AMQPSessionCallback session, Delivery delivery, Message message) {
-        if (alarm.isRaised() && !delivery.remotelySettled()) {
+        if (delivery.remotelySettled()) {
+            Confirmation.NONE.mark(message);
+        } else if (alarm.isRaised()) {
             message.setUserContext(AmqpInput.class, true);
         }
         executors.add(ArtemisFields.AMQP_SESSION_EXECUTOR.get(session));

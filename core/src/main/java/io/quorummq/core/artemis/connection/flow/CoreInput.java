@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.connection.flow;
 
 import io.netty.channel.ChannelPipeline;
 import io.quorummq.core.artemis.extension.ArtemisFields;
-import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.artemis.extension.Confirmation;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.protocol.core.Channel;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class CoreInput extends FramedInput {
     private final RemotingConnectionImpl connection;
     private final Map<?, ?> channels;
-    private final MemoryAlarm alarm;
     private final SessionExecutors executors = new SessionExecutors();
 
     /**
@@ -31,20 +30,26 @@ final class CoreInput extends FramedInput {
      */
     private volatile boolean sendsLargeMessagesUnconfirmed;
 
+    /** Whether the client sends large messages whose responses it gets later. */
+    private volatile boolean sendsLargeMessagesAsynchronously;
+
     private volatile boolean blocksOnAcks;
 
-    CoreInput(RemotingConnectionImpl connection, ChannelPipeline pipeline, MemoryAlarm alarm) {
+    CoreInput(RemotingConnectionImpl connection, ChannelPipeline pipeline) {
         super(pipeline);
         this.connection = connection;
         this.channels = (Map<?, ?>) ArtemisFields.CORE_CHANNELS.get(connection);
-        this.alarm = alarm;
     }
 
     void onMessage(SessionSendMessage packet) {
         if (!packet.isRequiresResponse() && packet.getPacketSize() > ORDINARY_FRAME_BYTES_MAX) {
             sendsLargeMessagesUnconfirmed = true;
-        } else if (packet.isRequiresResponse() && alarm.isRaised()) {
-            packet.getMessage().setUserContext(CoreInput.class, true);
+        }
+        if (!packet.isRequiresResponse()) {
+            Confirmation.NONE.mark(packet.getMessage());
+        } else if (isAsynchronous(packet) && !packet.getMessage().isDurable()) {
+            // With a confirmation window, a non-persistent send asks for a response even if it has no listener.
+            Confirmation.UNCERTAIN.mark(packet.getMessage());
         }
         addExecutorOf(packet);
     }
@@ -52,8 +57,15 @@ final class CoreInput extends FramedInput {
     void onChunk(SessionSendContinuationMessage packet) {
         if (!packet.isContinues() && !packet.isRequiresResponse()) {
             sendsLargeMessagesUnconfirmed = true;
+        } else if (!packet.isContinues() && isAsynchronous(packet)) {
+            sendsLargeMessagesAsynchronously = true;
         }
         addExecutorOf(packet);
+    }
+
+    /** A client numbers its blocking calls downward from -1. */
+    private static boolean isAsynchronous(Packet packet) {
+        return packet.getCorrelationID() > 0;
     }
 
     void onBlockingAck() {
@@ -103,9 +115,13 @@ final class CoreInput extends FramedInput {
 
     @Override
     public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
-        return isTransacted
-                || (message.isLargeMessage()
-                        ? !sendsLargeMessagesUnconfirmed
-                        : message.getUserContext(CoreInput.class) != null);
+        return isTransacted || confirmationOf(message) == Confirmation.AWAITED;
+    }
+
+    @Override
+    public Confirmation confirmationOf(Message message) {
+        var mayBeUnconfirmed =
+                sendsLargeMessagesUnconfirmed || (sendsLargeMessagesAsynchronously && !message.isDurable());
+        return message.isLargeMessage() && mayBeUnconfirmed ? Confirmation.UNCERTAIN : Confirmation.of(message);
     }
 }

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin, Interceptor {
     private static final AttributeKey<ReadThrottle> THROTTLE = AttributeKey.valueOf(ReadThrottle.class, "throttle");
+    private static final AttributeKey<Boolean> IS_DISCONNECTING = AttributeKey.valueOf(Boolean.class, "disconnecting");
 
     private final IncomingMemory memory;
     private final MemoryAlarm alarm;
@@ -65,7 +66,7 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
 
     private @Nullable ProtocolInput inputOf(RemotingConnection connection, ChannelPipeline pipeline) {
         if (connection instanceof RemotingConnectionImpl core) {
-            return new CoreInput(core, pipeline, alarm);
+            return new CoreInput(core, pipeline);
         }
         if (connection instanceof ActiveMQProtonRemotingConnection amqp) {
             return new AmqpInput(amqp.getAmqpConnection(), alarm);
@@ -121,6 +122,12 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
         var transport = producer.getRemotingConnection().getTransportConnection();
         var input = inputOf(transport);
         return input != null && transport.isOpen() && input.canReject(producer, message, isTransacted);
+    }
+
+    /** Returns true only the first time that it is called for a network connection. */
+    static boolean beginDisconnect(Connection transport) {
+        return transport instanceof NettyConnection netty
+                && netty.getChannel().attr(IS_DISCONNECTING).setIfAbsent(true) == null;
     }
 
     private static @Nullable ProtocolInput inputOf(Connection transport) {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.connection.flow;
 
 import io.netty.channel.ChannelPipeline;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.reflect.PrivateField;
 import org.apache.activemq.artemis.api.core.Message;
@@ -43,6 +44,34 @@ final class OpenWireInput extends FramedInput {
         }
         var command = call(call(connection, "getContext"), "getLastCommand");
         return isTransacted || Boolean.TRUE.equals(call(command, "isResponseRequired"));
+    }
+
+    @Override
+    public Confirmation confirmationOf(Message message) {
+        if (String.valueOf(message.getAddress()).startsWith(OpenWire.ADVISORY_PREFIX)) {
+            return Confirmation.AWAITED;
+        }
+        var command = call(call(connection, "getContext"), "getLastCommand");
+        if (command == null || !isSend(command)) {
+            return Confirmation.UNCERTAIN; // The send has waited for room at its address.
+        }
+        return Boolean.TRUE.equals(call(command, "isResponseRequired")) ? Confirmation.AWAITED : Confirmation.NONE;
+    }
+
+    static boolean isSend(Object command) {
+        return command.getClass().getName().endsWith("Message");
+    }
+
+    /**
+     * Returns whether the client is executing this send, and would not learn of its rejection. A message for a temporary
+     * destination does not count, because that may have ended with its only possible consumer.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isUnconfirmedSendOf(RemotingConnection client, Object send) {
+        return call(call(client, "getContext"), "getLastCommand") == send
+                && Boolean.FALSE.equals(call(send, "isResponseRequired"))
+                && call(send, "getTransactionId") == null
+                && !Boolean.TRUE.equals(call(call(send, "getDestination"), "isTemporary"));
     }
 
     private static @Nullable Object call(@Nullable Object target, String getter) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.flow;
 
+import io.quorummq.core.artemis.extension.Confirmation;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerSession;
 
@@ -52,4 +53,9 @@ interface ProtocolInput {
      * @param isTransacted whether the producer will be notified of the rejection when it commits
      */
     boolean canReject(ServerSession session, Message message, boolean isTransacted);
+
+    /** Returns whether the producer learns that this message, which a session is sending, was rejected. */
+    default Confirmation confirmationOf(Message message) {
+        return Confirmation.of(message);
+    }
 }

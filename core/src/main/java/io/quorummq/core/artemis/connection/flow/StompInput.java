@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.flow;
 
+import io.quorummq.core.artemis.extension.Confirmation;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.protocol.stomp.Stomp;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.server.ServerSession;
 
@@ -29,5 +31,13 @@ record StompInput(StompConnection connection) implements ProtocolInput {
     @Override
     public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
         return session.getConsumerCount() == 0;
+    }
+
+    /** The client gets an ERROR frame in any case, but need not read it unless it has asked for a receipt. */
+    @Override
+    public Confirmation confirmationOf(Message message) {
+        return message.containsProperty(Stomp.Headers.RECEIPT_REQUESTED)
+                ? Confirmation.AWAITED
+                : Confirmation.UNCERTAIN;
     }
 }

@@ -170,7 +170,7 @@ final class RemoteTargets {
             });
             return null;
         } catch (CmqException breach) {
-            return new SendRejectedException(breach.message());
+            return SendRejectedException.forLimit(breach);
         }
     }
 }

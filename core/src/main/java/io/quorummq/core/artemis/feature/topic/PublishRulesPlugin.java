@@ -40,7 +40,7 @@ final class PublishRulesPlugin implements SendStep {
         try {
             subscribers.requireCapacity(topic, List.of(message));
         } catch (CmqException full) {
-            var refusal = new SendRejectedException(full.message());
+            var refusal = SendRejectedException.forLimit(full);
             SendTransaction.fail(session, tx, refusal);
             throw refusal;
         }

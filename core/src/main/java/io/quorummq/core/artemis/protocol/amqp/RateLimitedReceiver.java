@@ -4,21 +4,28 @@ package io.quorummq.core.artemis.protocol.amqp;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.AmqpInput;
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
+import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.RoutingTypes;
+import io.quorummq.core.artemis.queue.send.RejectedSends;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.MessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerReceiverContext;
 import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
+import org.apache.qpid.proton.amqp.transaction.TransactionalState;
 import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.Receiver;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +40,9 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
     private final @Nullable AmqpInput input;
     private long lastBytes = Long.MAX_VALUE;
     private boolean isWaiting;
+
+    /** The pre-settled message that Artemis is checking before it passes it to the session. */
+    private @Nullable Message unconfirmed;
 
     RateLimitedReceiver(
             AMQPConnectionContext connection,
@@ -64,7 +74,57 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
         if (input != null) {
             input.onMessage(sessionSPI, delivery, message);
         }
-        super.actualDelivery(message, delivery, annotations, link, tx);
+        if (!isUnconfirmed(delivery)) {
+            super.actualDelivery(message, delivery, annotations, link, tx);
+            return;
+        }
+        var target = isAnonymousRelay() ? message.getAddressSimpleString() : address;
+        if (target == null || isRejecting(target)) {
+            // Artemis would drop the message without a trace.
+            disconnect(target == null ? "the message has no address" : "address " + target + " is full");
+        }
+        unconfirmed = message;
+        try {
+            super.actualDelivery(message, delivery, annotations, link, tx);
+        } finally {
+            unconfirmed = null;
+        }
+    }
+
+    private static boolean isUnconfirmed(Delivery delivery) {
+        return delivery.remotelySettled() && !(delivery.getRemoteState() instanceof TransactionalState);
+    }
+
+    private boolean isRejecting(SimpleString target) {
+        try {
+            var paging = protonSession.getServer().getPagingManager();
+            return protonSession.getServer().getAddressInfo(target) != null
+                    && paging.getPageStore(target) instanceof EnginePagingStore pages
+                    && pages.isRejectingMessages();
+        } catch (Exception e) {
+            return false; // Artemis makes the same call, and reports its failure.
+        }
+    }
+
+    /** Handles the rejections that precede the session's send. On the session's own thread, that has been done. */
+    @Override
+    public void deliveryFailed(Delivery delivery, Receiver link, Exception rejection) {
+        if (connection.isHandler() && isUnconfirmed(delivery)) {
+            var message = unconfirmed;
+            if (message != null && rejection instanceof ActiveMQAMQPNotFoundException) {
+                var session = (ServerSession) ArtemisFields.AMQP_SERVER_SESSION.get(sessionSPI);
+                sessionSPI.execute(
+                        () -> new RejectedSends(protonSession.getServer(), session).settleEarly(message, rejection));
+            } else {
+                disconnect(String.valueOf(rejection.getMessage()));
+            }
+        }
+        super.deliveryFailed(delivery, link, rejection);
+    }
+
+    private void disconnect(String cause) {
+        var client = connection.getConnectionCallback().getProtonConnectionDelegate();
+        UnconfirmedProducers.disconnect(protonSession.getServer(), client, cause);
     }
 
     /** Determines the routing type of each message and records it for {@link RoutingTypes#of}. */

@@ -6,7 +6,9 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.queue.plugin.PolicyRejectionException;
+import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.util.HashMap;
 import java.util.Map;
@@ -82,13 +84,16 @@ final class MqttPublishHandler {
         String reason = null;
         try {
             if (qos != MqttQoS.EXACTLY_ONCE) {
-                store(topics.resolve(toMessage(artemis, topic, packet)));
+                store(received(topic, packet));
             } else if (!session.incoming().contains(id)) {
-                storeOnce(topics.resolve(toMessage(artemis, topic, packet)), id);
+                storeOnce(received(topic, packet), id);
             }
         } catch (ActiveMQSecurityException | PolicyRejectionException e) {
-            // MQTT 3 has no negative acknowledgement.
-            if (!artemis.isMqtt5() && protocol.isCloseMqttConnectionOnPublishAuthorizationFailure()) {
+            // QoS 0 has no acknowledgement, and MQTT 3 has no negative one.
+            var isUnreported = !artemis.isMqtt5() || qos == MqttQoS.AT_MOST_ONCE;
+            if (isUnreported
+                    && (e instanceof PolicyRejectionException
+                            || protocol.isCloseMqttConnectionOnPublishAuthorizationFailure())) {
                 throw e;
             }
             reasonCode = MqttPacketFields.reasonCode(e);
@@ -101,6 +106,14 @@ final class MqttPublishHandler {
                     reasonCode,
                     reason);
         }
+    }
+
+    private Message received(String topic, MqttPublishMessage packet) throws Exception {
+        var message = topics.resolve(toMessage(artemis, topic, packet));
+        if (!artemis.isMqtt5() || packet.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE) {
+            Confirmation.NONE.mark(message);
+        }
+        return message;
     }
 
     private String topicOf(MqttPublishMessage packet) throws PacketRejectedException {
@@ -158,7 +171,9 @@ final class MqttPublishHandler {
 
     private void store(Message message) throws Exception {
         send(message, null);
-        retained.update(message, null);
+        if (!RejectedSends.isDeadLettered(message)) {
+            retained.update(message, null);
+        }
     }
 
     /** Stores the message and its packet id in one transaction, so that a repeated PUBLISH is recognized after a failover. */
@@ -166,7 +181,9 @@ final class MqttPublishHandler {
         var tx = artemis.serverSession().newTransaction();
         try {
             send(message, tx);
-            retained.update(message, tx);
+            if (!RejectedSends.isDeadLettered(message)) {
+                retained.update(message, tx);
+            }
             session.incoming().commit(tx, packetId);
         } catch (Exception e) {
             tx.tryRollback();

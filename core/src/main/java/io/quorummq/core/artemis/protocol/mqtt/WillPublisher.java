@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.queue.MessageEnd;
@@ -48,9 +50,12 @@ record WillPublisher(
             if (connection == null) {
                 route(message, owner);
             } else {
+                Confirmation.NONE.mark(message);
                 connection.send(message, null);
             }
-            retained.update(message, null);
+            if (!RejectedSends.isDeadLettered(message)) {
+                retained.update(message, null);
+            }
         } catch (Exception e) {
             if (e instanceof ActiveMQAddressFullException) {
                 engine.drops().record(MessageEnd.ADDRESS_FULL, message.getAddressSimpleString(), null, message, null);

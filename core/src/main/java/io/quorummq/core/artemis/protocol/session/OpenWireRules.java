@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.session;
 
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
+import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.message.OpenWireMessageSize;
 import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
 import io.quorummq.core.artemis.security.DelegatedLogin;
@@ -58,6 +59,7 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
     /** Artemis has taken over the response to a send by then, and would never send the error. */
     @Override
     public void onAutoCreateFailure() throws ReflectiveOperationException {
+        UnconfirmedProducers.onEarlyRejection(server, "the destination does not exist and cannot be created");
         if (!(connection instanceof DelegatedLogin)) {
             var context = call(connection, "getContext");
             context.getClass().getMethod("setDontSendReponse", boolean.class).invoke(context, false);

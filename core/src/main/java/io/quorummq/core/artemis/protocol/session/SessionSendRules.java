@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.feature.remote.RemoteSends;
+import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
@@ -43,6 +46,31 @@ record SessionSendRules(
 
     /** Admits a message, and has the router follow it through Artemis' send. */
     RoutingStatus send(
+            @Nullable Transaction tx,
+            @Nullable SimpleString address,
+            RoutingType routing,
+            Message message,
+            RoutingContext context,
+            Sender artemis)
+            throws Exception {
+        var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
+        return new RejectedSends(server, session)
+                .run(
+                        tx,
+                        named == null ? null : session.removePrefix(named),
+                        message,
+                        () -> admitAndRoute(tx, address, routing, message, context, artemis));
+    }
+
+    /** Rejects the message of a producer that exceeds the limit on producers. */
+    RoutingStatus rejectUncounted(@Nullable Transaction tx, Message message, LimitExceededException reason)
+            throws Exception {
+        return new RejectedSends(server, session).run(tx, null, message, () -> {
+            throw failTransaction(tx, usage.connection().reportToClient(reason));
+        });
+    }
+
+    private RoutingStatus admitAndRoute(
             @Nullable Transaction tx,
             @Nullable SimpleString address,
             RoutingType routing,
@@ -149,7 +177,11 @@ record SessionSendRules(
         } catch (SendRejectedException rejection) {
             throw reject(tx, message, rejection);
         } catch (CmqException halfMessageError) {
-            throw failTransaction(tx, new SendRejectedException(halfMessageError.message()));
+            throw failTransaction(
+                    tx,
+                    halfMessageError.error() == CmqError.TOO_MANY_INACTIVE
+                            ? SendRejectedException.forLimit(halfMessageError)
+                            : new SendRejectedException(halfMessageError.message()));
         }
         return Optional.of(named);
     }

@@ -516,7 +516,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         try {
             usage.requireCounted(sender);
         } catch (LimitExceededException tooMany) {
-            throw sendRules.failTransaction(tx, usage.connection().reportToClient(tooMany));
+            return sendRules.rejectUncounted(tx, message, tooMany);
         }
         if (tx == null || autoCommitSends) {
             return route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);

@@ -91,12 +91,12 @@ public record ClientSend(
 
     @Override
     public SendRejectedException diskFullError(long freeBytes, String limit) {
-        return new SendRejectedException("the disk is full: " + freeBytes + " bytes are free, fewer than " + limit
-                + "; message to " + address + " rejected");
+        return SendRejectedException.forCapacity("the disk is full: " + freeBytes + " bytes are free, fewer than "
+                + limit + "; message to " + address + " rejected");
     }
 
     @Override
     public SendRejectedException error(CmqException rejection) {
-        return new SendRejectedException(rejection.message());
+        return SendRejectedException.forLimit(rejection);
     }
 }

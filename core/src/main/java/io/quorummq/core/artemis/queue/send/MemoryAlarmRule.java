@@ -40,7 +40,7 @@ public final class MemoryAlarmRule {
         }
         if (alarm.state() == MemoryAlarm.State.REJECTING
                 && IncomingFlowControl.canReject(session, message, isTransacted)) {
-            throw new SendRejectedException(
+            throw SendRejectedException.forCapacity(
                     "Message to " + message.getAddress() + " rejected because " + alarm.reason());
         }
         IncomingFlowControl.throttle(session.getRemotingConnection());

@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.send;
+
+import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_3_1_1;
+import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_5;
+import static io.quorummq.core.artemis.engine.TestEngine.CREDENTIAL;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.Limits;
+import io.quorummq.core.artemis.engine.ProtocolTestClients;
+import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.artemis.engine.RawMqttClient;
+import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
+import jakarta.jms.CompletionListener;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.TextMessage;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a rejected send leaves a dead letter or ends its connection, if its producer cannot be told. */
+final class RejectedSendsTest {
+    private static final String CORE = "tcp://127.0.0.1:%d";
+    private static final String WINDOWED = CORE + "?confirmationWindowSize=1048576";
+    private static final String PRESETTLED = "amqp://127.0.0.1:%d?jms.presettlePolicy.presettleProducers=true";
+    private static final String OVERSIZED = "x".repeat(2000);
+    private static final String SETTINGS = """
+            <address-setting match="missing"><auto-create-queues>false</auto-create-queues>
+            <auto-create-addresses>false</auto-create-addresses></address-setting>
+            <address-setting match="full"><max-size-messages>1</max-size-messages>
+            <address-full-policy>FAIL</address-full-policy></address-setting>
+            </address-settings>""";
+
+    private static TestEngine engine;
+
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        engine = TestEngine.withBrokerXml(
+                home, xml -> xml.replace("CORE,AMQP", "CORE,AMQP,STOMP,MQTT").replace("</address-settings>", SETTINGS));
+        engine.create(
+                "small",
+                AttributeChanges.none()
+                        .with(QueueAttribute.MAX_MESSAGE_BYTES, 1024)
+                        .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT));
+    }
+
+    @AfterEach
+    void leavesNothingBehind() {
+        await().until(() -> engine.gate("DLQ").getMessageCount() == 0
+                && engine.largeBodies().isEmpty());
+        assertThat(engine.gate("small").getMessageCount()).isZero();
+    }
+
+    @AfterAll
+    static void stop() {
+        engine.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CORE, WINDOWED, PRESETTLED})
+    void nonPersistentMessageBecomesADeadLetter(String url) throws Exception {
+        try (var connection = connect(url, CREDENTIAL)) {
+            for (var body : List.of(OVERSIZED, "y".repeat(400_000))) {
+                sendUnconfirmed(connection, "small", body);
+
+                assertDeadLetter(body, "small", "maximum message size");
+            }
+        }
+    }
+
+    @Test
+    void asynchronousSendWithoutAWindowBecomesADeadLetter() throws Exception {
+        assertThat(sendAsynchronously(CORE)).succeedsWithin(20, TimeUnit.SECONDS);
+
+        assertDeadLetter(OVERSIZED, "small", "maximum message size");
+    }
+
+    @Test
+    void producerThatIsToldLeavesNoDeadLetter() throws Exception {
+        assertThat(sendAsynchronously(WINDOWED)).isCompletedExceptionally();
+        for (var url : List.of(CORE + "?blockOnNonDurableSend=true", WINDOWED + "&blockOnNonDurableSend=true")) {
+            try (var connection = connect(url, CREDENTIAL)) {
+                assertThatThrownBy(() -> sendUnconfirmed(connection, "small", OVERSIZED))
+                        .hasMessageContaining("maximum message size");
+            }
+        }
+    }
+
+    @Test
+    void presettledMessageForAMissingQueueBecomesADeadLetter() throws Exception {
+        try (var connection = connect(PRESETTLED, CREDENTIAL)) {
+            var session = connection.createSession();
+            session.createProducer(null).send(session.createQueue("missing"), session.createTextMessage("lost"));
+
+            assertDeadLetter("lost", "missing", "does not exist");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0", "false, 1", "false, 2", "true, 0"})
+    void mqttMessageBecomesADeadLetter(boolean isVersion5, int qos) throws Exception {
+        try (var client = new RawMqttClient(engine, RawMqttClient.clean(isVersion5 ? MQTT_5 : MQTT_3_1_1, "sensor"))) {
+            client.send(RawMqttClient.message("small", qos, OVERSIZED).build());
+
+            assertThat(engine.take("DLQ", 1)).containsExactly(OVERSIZED);
+        }
+    }
+
+    @Test
+    void stompMessageBecomesADeadLetterUnlessItAsksForAReceipt() throws Exception {
+        for (var receipt : List.of("receipt:1\n", "")) {
+            try (var socket = new Socket("127.0.0.1", engine.port())) {
+                socket.setSoTimeout(20_000);
+                var frames =
+                        "CONNECT\naccept-version:1.2\nhost:mq\nlogin:%s\npasscode:%s\n\n\0SEND\ndestination:small\n%s\n%s\0"
+                                .formatted(CREDENTIAL.secretId(), CREDENTIAL.secretKey(), receipt, receipt + OVERSIZED);
+                socket.getOutputStream().write(frames.getBytes(UTF_8));
+
+                assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                        .contains("ERROR");
+            }
+        }
+
+        assertDeadLetter(OVERSIZED, "small", "maximum message size");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CORE, WINDOWED, PRESETTLED})
+    void fullAddressEndsTheConnection(String url) throws Exception {
+        try (var connection = connect(url, CREDENTIAL)) {
+            var failure = failureOf(connection);
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue("full"));
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+
+            await().ignoreExceptions().until(() -> {
+                if (!failure.isDone()) {
+                    producer.send(session.createTextMessage("more"));
+                }
+                return failure.isDone();
+            });
+        }
+        engine.gate("full").deleteAllReferences();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2000})
+    void missingPermissionEndsTheConnectionAndStoresNothing(int bytes) throws Exception {
+        var reader = new Credential("AKIDreader", "keyOfTheTestUser").withRoles(List.of("quorummq-consume:small"));
+        engine.credentials().put(reader.secretId(), reader);
+        try (var connection = connect(CORE, reader)) {
+            var failure = failureOf(connection);
+
+            sendUnconfirmed(connection, "small", "x".repeat(bytes));
+
+            assertThat(failure).succeedsWithin(20, TimeUnit.SECONDS);
+        }
+    }
+
+    private static CompletableFuture<JMSException> failureOf(Connection connection) throws JMSException {
+        var failure = new CompletableFuture<JMSException>();
+        connection.setExceptionListener(failure::complete);
+        return failure;
+    }
+
+    private static Connection connect(String url, Credential login) throws JMSException {
+        var own = url.formatted(engine.port());
+        ConnectionFactory factory =
+                url.startsWith("amqp") ? new JmsConnectionFactory(own) : new ActiveMQConnectionFactory(own);
+        return factory.createConnection(login.secretId(), login.secretKey());
+    }
+
+    private static void sendUnconfirmed(Connection connection, String queue, String body) throws JMSException {
+        var session = connection.createSession();
+        session.createProducer(session.createQueue(queue))
+                .send(session.createTextMessage(body), DeliveryMode.NON_PERSISTENT, Message.DEFAULT_PRIORITY, 0);
+    }
+
+    private static CompletableFuture<Message> sendAsynchronously(String url) throws JMSException {
+        var done = new CompletableFuture<Message>();
+        try (var connection = connect(url, CREDENTIAL)) {
+            var session = connection.createSession();
+            session.createProducer(session.createQueue("small"))
+                    .send(session.createTextMessage(OVERSIZED), new CompletionListener() {
+                        @Override
+                        public void onCompletion(Message sent) {
+                            done.complete(sent);
+                        }
+
+                        @Override
+                        public void onException(Message sent, Exception error) {
+                            done.completeExceptionally(error);
+                        }
+                    });
+            await().until(done::isDone);
+        }
+        return done;
+    }
+
+    private static void assertDeadLetter(String body, String queue, String cause) throws JMSException {
+        try (var clients = new ProtocolTestClients(engine)) {
+            var letter = clients.receiveJms(Protocol.CORE, "DLQ", TextMessage.class);
+            assertThat(letter.getText().equals(body)).isTrue();
+            assertThat(letter.getStringProperty("_AMQ_DEAD_LETTER_REASON"))
+                    .startsWith("undeliverable to " + queue)
+                    .contains(cause);
+        }
+    }
+}

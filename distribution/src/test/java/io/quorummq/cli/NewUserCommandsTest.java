@@ -189,8 +189,8 @@ final class NewUserCommandsTest {
 
         assertThat(HttpClient.newHttpClient()
                         .send(request.build(), BodyHandlers.ofString())
-                        .body())
-                .contains("10390");
+                        .statusCode())
+.isEqualTo(400);
         assertThat(HttpClient.newHttpClient()
                         .send(request.header("Accept", "text/html").build(), BodyHandlers.ofString())
                         .body())

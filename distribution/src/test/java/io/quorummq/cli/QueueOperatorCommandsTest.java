@@ -221,7 +221,7 @@ final class QueueOperatorCommandsTest {
 
         awaitBodies("fields", "hello", "hello");
         assertThat(shell.out("queue browse fields")).contains(shown).contains("answers", "raw=00ff (binary)");
-        assertThat(shell.out("receive fields --details"))
+        assertThat(shell.out("receive fields --details --delete"))
                 .contains(shown)
                 .contains("replyTo=answers", "raw=AP8= (binary)", "expires");
         assertThat(shell.out("receive fields --json"))

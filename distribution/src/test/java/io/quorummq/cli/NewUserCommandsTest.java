@@ -190,7 +190,7 @@ final class NewUserCommandsTest {
         assertThat(HttpClient.newHttpClient()
                         .send(request.build(), BodyHandlers.ofString())
                         .statusCode())
-.isEqualTo(400);
+                .isEqualTo(400);
         assertThat(HttpClient.newHttpClient()
                         .send(request.header("Accept", "text/html").build(), BodyHandlers.ofString())
                         .body())

@@ -20,6 +20,7 @@ import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.push.TestEndpoint;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.json.JsonValues;
 import jakarta.jms.JMSException;
@@ -106,6 +107,15 @@ final class SpreadCmqTest {
         } finally {
             cluster.close();
         }
+    }
+
+    @Test
+    void nativeRequestNeedsTheExactNameOfAQueueOnAnotherShard() {
+        create("mz-exact");
+        var create = "CreateQueue queueName=a-exact policy=0 maxReceiveCount=1 deadLetterQueueName=MZ-EXACT";
+
+        assertRejected(create + " " + NativeRequests.MARK + "=1", CmqError.DEAD_LETTER_QUEUE_NOT_FOUND);
+        call(create);
     }
 
     @Test

@@ -94,7 +94,7 @@ final class RestrictedUserTest {
                 assertDenied(() -> shop.createSharedDurableConsumer(topic, "payments"));
                 shop.createSharedConsumer(topic, "payments").close();
                 other.createSharedDurableConsumer(topic, "audit").close();
-                shop.createSharedDurableConsumer(topic, "audit").close();
+                assertDenied(() -> shop.createSharedDurableConsumer(topic, "audit"));
                 assertDenied(() -> shop.unsubscribe("audit"));
             }
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.AcceptorChecks;
@@ -263,7 +264,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new ConversionSizeLimit(context.budget()),
                 new DeletedTemporaryQueues(),
                 server.abandonedAddresses(),
-                new DeletionRules(server),
+                new QueueOwnershipPolicy(server),
+new DeletionRules(server),
                 new InternalQueueGuard(),
                 new ExpiryScanPlugin(InstantSource.system()),
                 server.unreadable(),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.reload;
 
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -55,7 +56,8 @@ record UnauthorizedConsumerCloser(ActiveMQServer server) {
         var queue = consumer.getQueue().getName();
         var permission = consumer.isBrowseOnly() ? CheckType.BROWSE : CheckType.CONSUME;
         try {
-            return server.getSecurityStore().hasPermission(address, queue, permission, session);
+            new QueueOwnershipPolicy(server).check(session, consumer.getQueue(), permission);
+return server.getSecurityStore().hasPermission(address, queue, permission, session);
         } catch (Exception e) {
             LOG.debug("Treating a failed permission check for queue {} as a denial", queue, e);
             return false;

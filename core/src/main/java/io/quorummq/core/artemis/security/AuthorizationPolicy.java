@@ -75,7 +75,7 @@ public final class AuthorizationPolicy {
                 && (rolesAllow(credential, granted, permission, address)
                         || (!address.startsWith(BETWEEN_BROKERS)
                                 && (addressRoles.allow(credential, permission, address, queue)
-                                        || temporaryQueues.exempt(credential, permission, address, queue))));
+                                        || temporaryQueues.exempt(credential, permission, address))));
     }
 
     /**
@@ -84,7 +84,7 @@ public final class AuthorizationPolicy {
      */
     boolean isOnlyExempt(Credential credential, CheckType permission, String address) {
         return !credential.isUnlimited()
-                && temporaryQueues.exempt(credential, permission, address, null)
+                && temporaryQueues.exempt(credential, permission, address)
                 && !rolesAllow(credential, permission, address)
                 && !addressRoles.allow(credential, permission, address, null);
     }

@@ -312,8 +312,8 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                 && accounts.find(user).filter(Credential::hasAddressRole).isPresent();
     }
 
-    boolean isGenerated(SimpleString name) {
-        return permissions.temporaryQueues().isGenerated(name.toString());
+    TemporaryQueueExemption temporaryQueues() {
+        return permissions.temporaryQueues();
     }
 
     /** Returns whether the address is visible to the user. All addresses are visible to this process itself. */

@@ -29,7 +29,7 @@ public record TemporaryQueueCreationPolicy(
     public void checkQueue(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
         var address = queue.getAddress();
         var user = session.getUsername();
-        var isGenerated = endsWithConnection && security.isGenerated(queue.getName());
+        var isGenerated = endsWithConnection && security.temporaryQueues().isGenerated(queue.getName().toString());
         if (security.hasAddressRole(user)) {
             // Artemis' own check accepts any queue on the addresses of such a role.
             var permission = AuthorizationPolicy.permissionToCreate(queue);
@@ -60,7 +60,7 @@ public record TemporaryQueueCreationPolicy(
     /** Keeps an address role from creating an application's address that would end with this connection. */
     public void checkTemporaryAddress(SimpleString address) throws ActiveMQException {
         if (security.hasAddressRole(session.getUsername())
-                && !security.isGenerated(address)
+                && !security.temporaryQueues().isGenerated(address.toString())
                 && !address.toString().startsWith(OpenWire.ADVISORY_PREFIX)) {
             throw denial(CheckType.CREATE_ADDRESS, address);
         }

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.Collections;
+import java.util.Map;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credential;
 import java.util.Set;
@@ -37,16 +42,16 @@ final class TemporaryQueueExemption {
 
     private final Supplier<ActiveMQServer> server;
 
+    /** The user name of the creator of each temporary destination. An entry ends with Artemis' object for the address. */
+    private final Map<AddressInfo, String> owners = Collections.synchronizedMap(new WeakHashMap<>());
+
+
     TemporaryQueueExemption(Supplier<ActiveMQServer> server) {
         this.server = server;
     }
 
-    /**
-     * Returns whether the exemption allows the operation.
-     *
-     * @param queue the queue on this address that the operation applies to, if any
-     */
-    boolean exempt(Credential credential, CheckType permission, String address, @Nullable String queue) {
+    /** Returns whether the exemption allows the operation. Users other than the owner of the address can only send. */
+    boolean exempt(Credential credential, CheckType permission, String address) {
         if (!EXEMPT.contains(permission) || !isGenerated(address)) {
             return false;
         }
@@ -57,7 +62,25 @@ final class TemporaryQueueExemption {
             return false;
         }
         return (known == null || known.isTemporary())
-                && (permission != CheckType.DELETE_NON_DURABLE_QUEUE || isCreator(credential, queue));
+                && (permission == CheckType.SEND || known == null || mayUse(credential, known));
+    }
+
+    private boolean mayUse(Credential credential, AddressInfo address) {
+        return owners.getOrDefault(address, credential.userName()).equals(credential.userName());
+    }
+
+    void claim(SimpleString address, String userName) {
+        temporary(address).ifPresent(known -> owners.putIfAbsent(known, userName));
+    }
+
+    Optional<String> ownerOf(SimpleString address) {
+        return temporary(address).map(owners::get);
+    }
+
+    /** The first non-durable subscriber of a new topic makes its address temporary too, so the name must be a generated one. */
+    private Optional<AddressInfo> temporary(SimpleString address) {
+        return Optional.ofNullable(server.get().getAddressInfo(address))
+                .filter(known -> known.isTemporary() && isGenerated(address.toString()));
     }
 
     /** Whether client libraries generate names of this form. None is a wildcard, or lies below an internal address. */
@@ -89,8 +112,5 @@ final class TemporaryQueueExemption {
                 .anyMatch(bound -> new AddressPattern(bound, wildcards).overlaps(target));
     }
 
-    private boolean isCreator(Credential credential, @Nullable String queue) {
-        var found = queue == null ? null : server.get().locateQueue(SimpleString.of(queue));
-        return found == null || SimpleString.of(credential.userName()).equals(found.getUser());
-    }
+    
 }

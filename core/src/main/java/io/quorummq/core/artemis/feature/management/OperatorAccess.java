@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import org.apache.activemq.artemis.core.security.CheckType;
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
@@ -62,8 +64,21 @@ record OperatorAccess(
     /** Returns the queue named by a request parameter, after checking the given permission on it. */
     Queue queue(String parameter, String name, Permission permission) {
         var queue = findNamed(name).orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, name));
-        requireOnQueue(parameter, name, permission, QueueAddress.destinationOf(queue));
+        requireOnQueue(parameter, name, permission, queue);
         return queue;
+    }
+
+    /** Checks a permission on the queue, and that it does not belong to another user. */
+    void requireOnQueue(String parameter, String name, Permission permission, Queue queue) {
+        requireOnQueue(parameter, name, permission, QueueAddress.destinationOf(queue));
+        if (permission != Permission.SEND && permission != Permission.SEE) {
+            var type = switch (permission) {
+                case BROWSE -> CheckType.BROWSE;
+                case DELETE -> CheckType.DELETE_DURABLE_QUEUE;
+                default -> CheckType.CONSUME;
+            };
+            reject(parameter, name, new QueueOwnershipPolicy(server).missingPermission(account, queue, type));
+        }
     }
 
     /** Returns the queue named by a request parameter, without checking any permission. */

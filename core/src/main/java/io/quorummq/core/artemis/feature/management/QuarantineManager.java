@@ -110,7 +110,7 @@ record QuarantineManager(OperatorAccess operator, String name, FutureExecutor co
                 .filter(QuarantiningQueue.class::isInstance)
                 .map(QuarantiningQueue.class::cast)
                 .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", name));
-        operator.requireOnQueue("queueName", name, permission, QueueAddress.destinationOf(queue));
+        operator.requireOnQueue("queueName", name, permission, queue);
         return queue.quarantine();
     }
 

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import org.apache.activemq.artemis.core.security.CheckType;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.credential.ExternalAccount;
 import java.util.List;
 import java.util.Objects;
@@ -48,7 +51,7 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
                 var queue = server.locateQueue(name);
                 return queue == null
                         ? List.of()
-                        : List.of(isForeign(queue, filter, request.get(3)) ? FOREIGN : PRESENT);
+                        : List.of(isForeign(queue, filter, request.get(3), client) ? FOREIGN : PRESENT);
             }
             case OPEN -> {
                 var wanted = QueueConfiguration.of(name)
@@ -83,7 +86,7 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
      * Returns whether an existing queue belongs to something other than this subscription. Artemis names a queue after
      * the client id or share name and the topic, and would use any queue with that name.
      */
-    boolean isForeign(Queue queue, String filter, @Nullable String sessionOwner) {
+    boolean isForeign(Queue queue, String filter, @Nullable String sessionOwner, Callable<ServerSession> client) throws Exception {
         if (!queue.getAddress().equals(store.address(filter))) {
             return true;
         }
@@ -92,7 +95,9 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
         }
         if (MQTTUtil.isSharedSubscription(filter)) {
             var parts = MQTTUtil.decomposeSharedSubscriptionTopicFilter(filter);
-            return store.has(parts.getA(), parts.getB());
+            var account = CredentialSecurityManager.accountOf(client.call());
+            return store.has(parts.getA(), parts.getB())
+                    || new QueueOwnershipPolicy(server).missingPermission(account, queue, CheckType.CONSUME).isPresent();
         }
         var creator = queue.getUser();
         var owner = ExternalAccount.nameIn(Objects.toString(sessionOwner, ""));

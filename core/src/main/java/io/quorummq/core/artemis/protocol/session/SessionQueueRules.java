@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import org.apache.activemq.artemis.core.security.CheckType;
+import io.quorummq.core.artemis.security.DelegatedLogin;
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.SessionUsage;
@@ -84,6 +87,7 @@ record SessionQueueRules(
         var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
         var routing = session.getRoutingTypeFromPrefix(queue.getAddress(), queue.getRoutingType());
         temporaryQueues().checkQueue(QueueConfiguration.of(bare).setRoutingType(routing), endsWithConnection);
+new QueueOwnershipPolicy(server).checkNewQueueAt(address, session);
         admission
                 .limits()
                 .queues()
@@ -122,6 +126,7 @@ record SessionQueueRules(
             }
             shardRules.requireLocal(address);
             var created = make.call();
+claimIfTemporary(address);
             if (created instanceof Queue queue) {
                 admission.wildcardQueues().afterCreate(session, queue);
                 deleteIfOrphaned(queue);
@@ -137,7 +142,24 @@ record SessionQueueRules(
         }
     }
 
-    TemporaryQueueCreationPolicy temporaryQueues() {
+    /** Rejects a consumer of another user's subscription or temporary queue. */
+    void admitConsumer(SimpleString name, boolean isBrowser) throws Exception {
+        var queue = server.locateQueue(name);
+        if (queue != null) {
+            // After a failover, the sender of a reply may have created the queue again before its owner returned.
+            claimIfTemporary(queue.getAddress());
+            new QueueOwnershipPolicy(server).check(session, queue, isBrowser ? CheckType.BROWSE : CheckType.CONSUME);
+        }
+    }
+
+    private void claimIfTemporary(SimpleString address) throws Exception {
+        if (!(session.getRemotingConnection() instanceof DelegatedLogin)
+                && shardRules.protocol().ownsTemporaryQueue(address)) {
+            new QueueOwnershipPolicy(server).claim(address, session);
+        }
+    }
+
+TemporaryQueueCreationPolicy temporaryQueues() {
         return new TemporaryQueueCreationPolicy(server, admission.security(), session);
     }
 

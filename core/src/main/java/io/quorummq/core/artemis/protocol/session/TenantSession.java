@@ -366,9 +366,11 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                                 request,
                                 () -> new RemoteConsumer.SessionState(this, callback, started, preAcknowledge)));
             }
-            return super.createConsumer(
-                    id,
-                    names.forArtemis(name, queue),
+            var own = names.forArtemis(name, queue);
+            if (!uncheckedConsumers.contains(id)) {
+                queueRules.admitConsumer(removePrefix(own), browseOnly);
+            }
+            return super.createConsumer(id, own,
                     filter,
                     protocol.consumerPriority(priority),
                     browseOnly,

@@ -63,8 +63,10 @@ function failingEndpoints({ subscriptionList, totalCount, timeMillis }) {
     pushState === "ok"
       ? "has not accepted a message from the current leader yet"
       : `has been failing for ${age(failingSinceMillis, timeMillis)}: ${lastError}`;
+  const subject = (row) => (row.holdReason ? "The subscription" : "The endpoint of subscription");
+  const state = (row) => (row.holdReason ? `is held, because ${row.holdReason}` : trouble(row));
   const line = (row) => html`
-    The endpoint of subscription <b>${row.subscriptionName}</b> to ${topicLink(row.topicName)} ${trouble(row)}. Its
+    ${subject(row)} <b>${row.subscriptionName}</b> to ${topicLink(row.topicName)} ${state(row)}. Its
     backlog is ${count(row.msgCount, "message")}.`;
   const all = link("topics", { tab: "subscriptions" });
   const more = totalCount - subscriptionList.length;

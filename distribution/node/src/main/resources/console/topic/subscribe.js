@@ -82,12 +82,16 @@ export function askToSubscribe({ topicName, filterType }) {
 export function askToChange(subscription) {
   const { topicName, subscriptionName, bindingKey, filterTag, signed } = subscription;
   const hasBindingKeys = bindingKey.length > 0;
-  const initial = Object.fromEntries(Object.keys(DEFAULTS).map((name) => [name, `${subscription[name] ?? ""}`]));
+  const fields = [...Object.keys(DEFAULTS), "owner"];
+  const initial = Object.fromEntries(fields.map((name) => [name, `${subscription[name] ?? ""}`]));
   const filter = [...bindingKey, ...filterTag];
   openDialog({
     title: `Change ${subscriptionName}`,
     submit: "Save",
-    body: html`<${Inputs} initial=${initial} filter=${filter} hasBindingKeys=${hasBindingKeys} isSigned=${signed === 1} />`,
+    body: html`
+      <${Inputs} initial=${initial} filter=${filter} hasBindingKeys=${hasBindingKeys} isSigned=${signed === 1} />
+      <${Field} label="Owner" name="owner" initial=${initial.owner} required=${initial.owner !== ""}
+        hint="Messages are delivered while this user may consume the topic." />`,
     perform: async (values) => {
       const names = { topicName, subscriptionName };
       const isFilterChanged = values.filter.replaceAll("\r", "") !== filter.join("\n");

@@ -41,7 +41,10 @@ function filterOf({ filterTag, bindingKey }) {
   return words.length === 0 ? "all messages" : html`<div class="row">${words.map((word) => badge(word))}</div>`;
 }
 
-function stateOf({ pushState, failingSinceMillis, nextAttemptMillis }, nowMillis) {
+function stateOf({ holdReason, pushState, failingSinceMillis, nextAttemptMillis }, nowMillis) {
+  if (holdReason) {
+    return html`${badge("held", "bad")}<div class="muted">${holdReason}</div>`;
+  }
   const since = failingSinceMillis ? ` for ${age(failingSinceMillis, nowMillis)}` : "";
   const next = nextAttemptMillis > nowMillis && `next attempt in ${age(nowMillis, nextAttemptMillis)}`;
   return pushState && html`${badge(pushState + since, TONES[pushState])}<div class="muted">${next}</div>`;
@@ -69,7 +72,8 @@ function columnsAt(nowMillis) {
       look: "text",
     },
     { title: "Filter", cell: filterOf, look: "text" },
-    figures("Backlog", (row) => (row.pushState ? row.msgCount : undefined)),
+    { title: "Owner", cell: (row) => row.owner ?? html`<span class="muted">none</span>`, look: "text" },
+    figures("Backlog", (row) => (row.pushState || row.msgCount > 0 ? row.msgCount : undefined)),
     { title: "State", cell: (row) => stateOf(row, nowMillis) },
     { title: "Last error", cell: errorOf, look: "text" },
     { cell: buttons, look: "buttons" },

@@ -18,7 +18,7 @@ enum DefinitionSection {
             "subscription",
             "topicName subscriptionName",
             "protocol endpoint filterTag bindingKey notifyStrategy notifyContentFormat deadLetterQueueName"
-                    + " ordered includeMetadata signed signatureKey"),
+                    + " ordered includeMetadata signed signatureKey owner"),
     USERS("user", "secretId", "roles secretKey olderKey near"),
     TENANTS(
             "tenant",

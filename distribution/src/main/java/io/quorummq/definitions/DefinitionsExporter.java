@@ -14,6 +14,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +29,12 @@ public final class DefinitionsExporter {
 
     private final CmqClient client;
     private final boolean hasSecrets;
+    private final Predicate<String> namesOwner;
     private final Definitions definitions = new Definitions();
     private final Set<String> withNonDurableSubscribers = new HashSet<>();
 
-    private DefinitionsExporter(CmqClient client, boolean hasSecrets) {
+    private DefinitionsExporter(CmqClient client, boolean hasSecrets, Predicate<String> namesOwner) {
+        this.namesOwner = namesOwner;
         this.client = client;
         this.hasSecrets = hasSecrets;
     }
@@ -38,13 +42,16 @@ public final class DefinitionsExporter {
     /** Works like {@link #of} for every tenant. */
     public static Definitions ofAllTenants(CmqClient client, @Nullable List<User> users, boolean hasSecrets) {
         var all = new Definitions();
+        var isExported = isAmong(users);
         for (var tenant : tenants(client)) {
             var own = users == null
                     ? null
                     : users.stream()
                             .filter(user -> user.tenant().equals(tenant.name()))
                             .toList();
-            all.put(tenant, of(client.actingFor(tenant.name()), own, hasSecrets));
+            all.put(
+                    tenant,
+                    read(new DefinitionsExporter(client.actingFor(tenant.name()), hasSecrets, isExported), own));
         }
         return all;
     }
@@ -70,11 +77,23 @@ public final class DefinitionsExporter {
      * @param hasSecrets whether to include the keys of the users and the full URLs of webhooks
      */
     public static Definitions of(CmqClient client, @Nullable List<User> users, boolean hasSecrets) {
-        var export = new DefinitionsExporter(client, hasSecrets);
+        return read(new DefinitionsExporter(client, hasSecrets, isAmong(users)), users);
+    }
+
+    private static Predicate<String> isAmong(@Nullable List<User> users) {
+        return users == null ? id -> false : users.stream().map(User::secretId).collect(Collectors.toSet())::contains;
+    }
+
+    /** Returns what an import compares its file with. */
+    static Definitions present(CmqClient client) {
+        return read(new DefinitionsExporter(client, true, id -> true), null);
+    }
+
+    private static Definitions read(DefinitionsExporter export, @Nullable List<User> users) {
         Stream.of(DefinitionSection.QUEUES, DefinitionSection.TOPICS, DefinitionSection.SUBSCRIPTIONS)
                 .forEach(export.definitions::open);
         export.addQueues();
-        PagedListAction.TOPICS.all(client, WITH_CONFIGURED).forEach(export::addTopic);
+        PagedListAction.TOPICS.all(export.client, WITH_CONFIGURED).forEach(export::addTopic);
         if (users != null) {
             export.definitions.open(DefinitionSection.USERS);
             users.stream().sorted(Comparator.comparing(User::secretId)).forEach(export::addUser);
@@ -143,6 +162,10 @@ public final class DefinitionsExporter {
                 if (!hasSecrets) {
                     members.computeIfPresent("endpoint", (member, url) -> WebhookUrls.masked(url.toString()));
                 }
+            }
+            // Another cluster may lack a user who is not in the file. A held subscription must stay held there.
+            if (!namesOwner.test(String.valueOf(members.get("owner"))) && !members.containsKey("holdReason")) {
+                members.remove("owner");
             }
             definitions.put(
                     Definition.of(DefinitionSection.SUBSCRIPTIONS, members),

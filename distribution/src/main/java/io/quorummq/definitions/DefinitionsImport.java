@@ -24,6 +24,7 @@ public final class DefinitionsImport {
     private final @Nullable UserAccess users;
     private final DefinitionErrors faults = new DefinitionErrors();
     private final List<PlannedChange> changes = new ArrayList<>();
+    private final List<Map.Entry<String, PlannedChange>> ifUserIsNew = new ArrayList<>();
 
     /**
      * What the operator has asked for.
@@ -67,12 +68,15 @@ public final class DefinitionsImport {
         if (wanted.isOfTenants()) {
             plan.planTenants(wanted);
         } else {
-            var present = DefinitionsExporter.of(client, null, true);
+            var present = DefinitionsExporter.present(client);
             var tenant =
                     access == null || options.tenant() != null ? options.tenant() : access.tenantOf(options.caller());
             plan.planObjects(new ImportPlan(plan, options.tenant(), "", wanted, present), tenant);
         }
         plan.faults.requireNone();
+        plan.ifUserIsNew.stream()
+                .filter(change -> access != null && access.isNew(change.getKey()))
+                .forEach(change -> plan.add(change.getValue()));
         return plan.changes.stream()
                 .sorted(Comparator.comparing(PlannedChange::turn))
                 .toList();
@@ -108,7 +112,7 @@ public final class DefinitionsImport {
     }
 
     private ImportPlan planOf(Definition tenant, Definitions wanted, boolean exists) {
-        var present = exists ? DefinitionsExporter.of(client.actingFor(tenant.name()), null, true) : ofNewTenant();
+        var present = exists ? DefinitionsExporter.present(client.actingFor(tenant.name())) : ofNewTenant();
         return new ImportPlan(this, tenant.name(), tenant + ": ", wanted, present);
     }
 
@@ -150,6 +154,11 @@ public final class DefinitionsImport {
         } catch (IllegalArgumentException | CmqException | CredentialException e) {
             faults.add(entry.line(), entry + ": " + e.getMessage());
         }
+    }
+
+    /** Plans a change that is needed only if this import creates the user. */
+    void addIfNew(String user, PlannedChange change) {
+        ifUserIsNew.add(Map.entry(user, change));
     }
 
     void add(PlannedChange change) {

@@ -86,4 +86,9 @@ final class ImportPlan {
     void call(ImportPhase turn, String text, String action, Map<String, String> parameters) {
         add(turn, text, () -> client().callAndWait(action, parameters));
     }
+
+    /** Works like {@link #call} if the import creates the user. */
+    void callIfNew(String user, ImportPhase turn, String text, String action, Map<String, String> parameters) {
+        whole.addIfNew(user, new PlannedChange(turn, prefix + text, () -> client().callAndWait(action, parameters)));
+    }
 }

@@ -5,7 +5,7 @@ package io.quorummq.definitions;
 public record PlannedChange(ImportPhase turn, String text, Runnable make) {
 
     public boolean isDeletion() {
-        return turn.compareTo(ImportPhase.NEW_USERS) > 0 && turn != ImportPhase.RIGHTS;
+        return turn.compareTo(ImportPhase.OWNERS) > 0 && turn != ImportPhase.RIGHTS;
     }
 
     /**
@@ -21,6 +21,8 @@ public record PlannedChange(ImportPhase turn, String text, Runnable make) {
         DEAD_LETTER_POLICIES,
         SUBSCRIPTIONS,
         NEW_USERS,
+        /** The owners of subscriptions, who must exist by then. */
+        OWNERS,
         DELETED_USERS,
         DELETED_SUBSCRIPTIONS,
         DELETED_DEAD_LETTER_SOURCES,

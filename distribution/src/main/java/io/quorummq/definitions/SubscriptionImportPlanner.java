@@ -19,6 +19,8 @@ record SubscriptionImportPlanner(ImportPlan plan) {
     private static final String KEY = "signatureKey";
     private static final String ENDPOINT = "endpoint";
     private static final String TAGS = "filterTag";
+    private static final String OWNER = "owner";
+    private static final String SET = "SetSubscriptionAttributes";
 
     void planChanges(Definition entry) {
         var present = plan.findExisting(entry);
@@ -39,6 +41,13 @@ record SubscriptionImportPlanner(ImportPlan plan) {
                 parameters.putIfAbsent("includeMetadata", "0");
             }
             plan.call(ImportPhase.SUBSCRIPTIONS, "create " + subscription, "Subscribe", parameters);
+            // The subscription keeps the messages of new users until its owner has been created too.
+            plan.callIfNew(
+                    subscription.text(OWNER),
+                    ImportPhase.OWNERS,
+                    ownerChange(subscription),
+                    SET,
+                    subscription.parameters(List.of(OWNER)));
         } else {
             change(subscription, present.get());
         }
@@ -67,6 +76,9 @@ record SubscriptionImportPlanner(ImportPlan plan) {
                     "ClearSubscriptionFilterTags",
                     subscription.parameters(List.of()));
         }
+        if (changed.remove(OWNER)) {
+            plan.call(ImportPhase.OWNERS, ownerChange(subscription), SET, subscription.parameters(List.of(OWNER)));
+        }
         if (!changed.isEmpty()) {
             var parameters = subscription.parameters(changed);
             if (changed.contains(SIGNED)) {
@@ -75,9 +87,13 @@ record SubscriptionImportPlanner(ImportPlan plan) {
             plan.call(
                     ImportPhase.SUBSCRIPTIONS,
                     "set " + subscription + " " + subscription.show(changed),
-                    "SetSubscriptionAttributes",
+                    SET,
                     parameters);
         }
+    }
+
+    private static String ownerChange(Definition subscription) {
+        return "set " + subscription + " " + subscription.show(List.of(OWNER));
     }
 
     private void check(Definition subscription) {

@@ -54,6 +54,11 @@ final class UserAccess {
         return found;
     }
 
+    /** Returns whether the import creates this user. Valid when all users have been claimed. */
+    boolean isNew(String secretId) {
+        return plannedTenants.containsKey(secretId);
+    }
+
     boolean enforcesRoles() {
         if (enforcesRoles == null) {
             enforcesRoles = registry.enforcesRoles();

@@ -82,7 +82,7 @@ final class TopicCommandsTest {
                 .containsExactly(
                         "news",
                         "[{\"topicId\":\"topic-1\",\"topicName\":\"news\"}]",
-                        "hook                 http://host/",
+                        "hook                 http://host/  (no owner)",
                         "filterTag            [a, b]",
                         "createTime           1970-01-01T00:00:07Z",
                         "17",

@@ -136,8 +136,9 @@ final class QueueOwnersTest extends SharedNodeTestBase {
 
         var granted = new int[clients.size()];
         for (var i = 0; i < granted.length; i++) {
-            granted[i] =
-                    clients.get(i).subscribeWithResponse("$share/workers/sensors", 1).getGrantedQos()[0];
+            granted[i] = clients.get(i)
+                    .subscribeWithResponse("$share/workers/sensors", 1)
+                    .getGrantedQos()[0];
         }
 
         for (var client : clients) {
@@ -169,7 +170,8 @@ final class QueueOwnersTest extends SharedNodeTestBase {
                 var core = factory.createSession(stranger.id, SharedTenantNode.KEY, false, true, true, false, 0);
                 assertThatThrownBy(() -> core.createConsumer(queue.getQueueName()))
                         .isInstanceOf(ActiveMQSecurityException.class);
-                assertDenied(() -> core.createQueue(subscription(UUID.randomUUID().toString(), topic.getTopicName())));
+                assertDenied(
+                        () -> core.createQueue(subscription(UUID.randomUUID().toString(), topic.getTopicName())));
                 assertThat(stranger.outcome("PurgeQueue queueName=" + queue.getQueueName()))
                         .isEqualTo("4000/10461");
             }

@@ -28,10 +28,12 @@ public final class SubscriptionResource {
             Schema.of(text("protocol").required(), text("endpoint").required());
     private static final Field SIGNATURE_KEY = text("signatureKey").removable();
 
+    private static final Field OWNER = text("owner");
     private static final Schema SUMMARY = Schema.of(
                     text("name").as("subscriptionName").required(),
                     text("id").as("subscriptionId").required())
-            .and(TARGET);
+            .and(TARGET)
+            .and(OWNER, text("holdReason"));
 
     static final Schema SUBSCRIPTION = SUMMARY.and(PUSH)
             .and(
@@ -56,7 +58,8 @@ public final class SubscriptionResource {
     @PUT
     @Path(ONE)
     public CompletionStage<Response> createSubscription(ContainerRequestContext context) {
-        return RestCall.withJson(context, TARGET.and(PUSH).and(TAGS.mayBeEmpty(), KEYS.mayBeEmpty(), SIGNATURE_KEY))
+        return RestCall.withJson(
+                        context, TARGET.and(PUSH).and(TAGS.mayBeEmpty(), KEYS.mayBeEmpty(), SIGNATURE_KEY, OWNER))
                 .perform("Subscribe", HttpStatus.CREATED_201);
     }
 
@@ -69,7 +72,7 @@ public final class SubscriptionResource {
     @PATCH
     @Path(ONE)
     public CompletionStage<Response> updateSubscription(ContainerRequestContext context) {
-        return RestCall.withJson(context, PUSH.and(text("endpoint"), TAGS, KEYS, SIGNATURE_KEY))
+        return RestCall.withJson(context, PUSH.and(text("endpoint"), TAGS, KEYS, SIGNATURE_KEY, OWNER))
                 .perform("SetSubscriptionAttributes", HttpStatus.NO_CONTENT_204);
     }
 

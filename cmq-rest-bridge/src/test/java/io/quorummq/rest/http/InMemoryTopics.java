@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
@@ -13,6 +14,8 @@ import io.quorummq.core.topic.RoutingKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.SubscriptionOwner;
+import io.quorummq.core.topic.SubscriptionOwners;
 import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicBroker;
@@ -113,24 +116,47 @@ final class InMemoryTopics implements TopicBroker {
 
     @Override
     public synchronized CompletionStage<Subscription> subscribe(
-            Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter) {
+            Topic topic,
+            SubscriptionName name,
+            String creator,
+            Optional<SubscriptionOwner> owner,
+            SubscriptionTarget target,
+            SubscriptionFilter filter) {
         var now = clock.instant();
         var id = "subsc-%08d".formatted(nextId++);
-        return put(new Subscription(topic.name(), name, id, owner, target, filter, now, now));
+        return put(new Subscription(topic.name(), name, id, creator, owner, target, filter, now, now));
     }
 
     @Override
     public synchronized CompletionStage<Subscription> update(
             Subscription subscription, SubscriptionTarget target, SubscriptionFilter filter) {
-        return put(new Subscription(
-                subscription.topic(),
-                subscription.name(),
-                subscription.id(),
-                subscription.owner(),
-                target,
-                filter,
-                subscription.created(),
-                clock.instant()));
+        return put(subscription.changed(target, filter, clock.instant()));
+    }
+
+    /** Every caller has all permissions here. */
+    @Override
+    public SubscriptionOwners owners() {
+        return new SubscriptionOwners() {
+            @Override
+            public Optional<Credential> find(String account) {
+                return Optional.empty();
+            }
+
+            @Override
+            public SubscriptionOwner ownerFor(String account) {
+                return new SubscriptionOwner(account, "");
+            }
+
+            @Override
+            public boolean isManager(String account) {
+                return true;
+            }
+
+            @Override
+            public Optional<String> holdReason(Subscription subscription) {
+                return Optional.empty();
+            }
+        };
     }
 
     private CompletionStage<Subscription> put(Subscription subscription) {

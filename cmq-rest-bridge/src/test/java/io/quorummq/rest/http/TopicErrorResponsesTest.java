@@ -12,6 +12,7 @@ import io.quorummq.core.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -156,6 +157,7 @@ final class TopicErrorResponsesTest {
                                 topic,
                                 new SubscriptionName("s" + i),
                                 "",
+                                Optional.empty(),
                                 new SubscriptionTarget.QueueTarget(new QueueName("orders")),
                                 SubscriptionFilter.ALL)
                         .toCompletableFuture()

@@ -57,7 +57,15 @@ final class PushRequestTest {
         var target = target(RetryPolicy.BACKOFF_RETRY, ContentFormat.CLOUDEVENTS_STRUCTURED, Optional.empty());
         var usual = subscription(target);
         var subscription = new Subscription(
-                new TopicName("eu/news 100%.é"), usual.name(), usual.id(), "", target, usual.filter(), NOW, NOW);
+                new TopicName("eu/news 100%.é"),
+                usual.name(),
+                usual.id(),
+                "",
+                Optional.empty(),
+                target,
+                usual.filter(),
+                NOW,
+                NOW);
 
         assertThat(text(PushRequest.of(message("x", false), subscription, target, "", NOW)))
                 .contains("\"source\":\"/topics/eu%2Fnews%20100%25.%C3%A9\"");

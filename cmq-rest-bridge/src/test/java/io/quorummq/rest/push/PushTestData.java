@@ -36,6 +36,7 @@ final class PushTestData {
                 new SubscriptionName("shop"),
                 "subsc-12345678",
                 "AKIDsubscriber",
+                Optional.empty(),
                 target,
                 SubscriptionFilter.ALL,
                 PUBLISHED,

@@ -23,6 +23,11 @@ public interface Credentials {
         return find(account).or(() -> ExternalAccount.parse(account));
     }
 
+    /** Returns a text that changes when the user with this ID is removed and created again. It may be empty. */
+    default String serialOf(String secretId) {
+        return "";
+    }
+
     /** Returns the authenticator for users that have no built-in credential. */
     default ExternalLogins externalLogins() {
         return ExternalLogins.DISABLED;

@@ -196,9 +196,15 @@ public final class CmqTopicService {
     /**
      * Subscribes to a topic. Fails if the name exists in any letter case (4490/10470), if there would be too many
      * subscriptions (4500/10480), if the filter type differs from the topic's, or if the target queue does not exist.
+     *
+     * @param owner the ID of the owner; empty for the caller
      */
     public CompletionStage<Subscription> subscribe(
-            TopicName topic, SubscriptionName name, SubscriptionTarget target, SubscriptionFilter filter) {
+            TopicName topic,
+            SubscriptionName name,
+            SubscriptionTarget target,
+            SubscriptionFilter filter,
+            Optional<String> owner) {
         require(Permission.RECEIVE, findOrThrow(topic).name());
         return account.runSequentially(() -> {
             var now = findOrThrow(topic);
@@ -217,22 +223,31 @@ public final class CmqTopicService {
                 throw CmqError.TOO_MANY_SUBSCRIPTIONS.because(
                         "subscriptions", others.size(), "at most " + SUBSCRIPTIONS_MAX);
             }
-            return broker.subscribe(now, name, Accounts.idOf(account.id()), checked(target), filter);
+            return broker.subscribe(
+                    now,
+                    name,
+                    Accounts.idOf(account.id()),
+                    access().ownerOfNew(target, owner),
+                    checked(target),
+                    filter);
         });
     }
 
     /**
      * Replaces a subscription's target and filter with the results of the given functions. Fails in the same cases as
      * {@link #subscribe}, and if the new target has a different protocol.
+     *
+     * @param owner the ID of the new owner, if it is to change
      */
     public CompletionStage<Subscription> change(
             TopicName topic,
             SubscriptionName name,
             UnaryOperator<SubscriptionTarget> target,
-            UnaryOperator<SubscriptionFilter> filter) {
+            UnaryOperator<SubscriptionFilter> filter,
+            Optional<String> owner) {
         require(Permission.RECEIVE, findOrThrow(topic).name());
         return account.runSequentially(() -> {
-            var now = findOrThrow(topic, name);
+            var now = access().requireControl(findOrThrow(topic, name));
             var changed = filter.apply(now.filter());
             requireType(findOrThrow(topic), changed);
             var moved = checked(target.apply(now.target()));
@@ -243,14 +258,14 @@ public final class CmqTopicService {
                         "an endpoint with the same protocol; create a new subscription to use a"
                                 + " different protocol");
             }
-            return broker.update(now, moved, changed);
+            return broker.update(now.withOwner(access().ownerOfChanged(now, moved, owner)), moved, changed);
         });
     }
 
     /** Deletes a subscription. Fails with 4000/10560 if it does not exist. */
     public CompletionStage<Void> unsubscribe(TopicName topic, SubscriptionName name) {
         require(Permission.RECEIVE, findOrThrow(topic).name());
-        return account.runSequentially(() -> broker.delete(findOrThrow(topic, name)));
+        return account.runSequentially(() -> broker.delete(access().requireControl(findOrThrow(topic, name))));
     }
 
     /** Returns the subscription with this name, ignoring case. Fails with 4000/10560 if there is none. */
@@ -259,7 +274,18 @@ public final class CmqTopicService {
         return findOrThrow(topic, name);
     }
 
-    /** Returns how many messages of the subscription have not been pushed yet. */
+    /** Returns the endpoint as the caller may see it: the URL of another user's webhook is masked. */
+    public String endpointOf(Subscription subscription) {
+        var endpoint = subscription.target().endpoint();
+        return access().controls(subscription) ? endpoint : WebhookUrls.masked(endpoint);
+    }
+
+    /** See {@link SubscriptionOwners#holdReason}. */
+    public Optional<String> holdReason(Subscription subscription) {
+        return broker.owners().holdReason(subscription);
+    }
+
+    /** Returns how many messages of the subscription have not been delivered yet. */
     public long count(Subscription subscription) {
         return broker.count(subscription);
     }
@@ -272,7 +298,7 @@ public final class CmqTopicService {
     /** Works like {@link TopicBroker#retry}. Fails with 4000/10110 if the subscription delivers to a queue. */
     public CompletionStage<Long> retry(TopicName topic, SubscriptionName name) {
         require(Permission.RECEIVE, findOrThrow(topic).name());
-        var subscription = findOrThrow(topic, name);
+        var subscription = access().requireControl(findOrThrow(topic, name));
         if (!(subscription.target() instanceof SubscriptionTarget.HttpTarget)) {
             throw CmqError.PARAMETERS_ERROR.because(
                     "subscriptionName", name, "a subscription with an HTTP endpoint, because only those retry");
@@ -301,6 +327,10 @@ public final class CmqTopicService {
     /** Returns all subscriptions of a topic that the caller has already looked up. */
     public List<Subscription> subscriptions(Topic topic) {
         return broker.subscriptions(topic);
+    }
+
+    private SubscriptionAccess access() {
+        return new SubscriptionAccess(broker.owners(), level, account.id());
     }
 
     private Stream<Topic> all() {

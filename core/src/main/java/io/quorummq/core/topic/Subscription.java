@@ -2,19 +2,30 @@
 package io.quorummq.core.topic;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The broker's metadata for one CMQ subscription.
  *
  * @param id "subsc-" followed by eight characters; stable for the life of the subscription
- * @param owner the ID of the credential that created it
+ * @param creator the ID of the credential that created it
+ * @param owner empty if it was created before subscriptions had owners; it then delivers regardless of any user
  */
 public record Subscription(
         TopicName topic,
         SubscriptionName name,
         String id,
-        String owner,
+        String creator,
+        Optional<SubscriptionOwner> owner,
         SubscriptionTarget target,
         SubscriptionFilter filter,
         Instant created,
-        Instant modified) {}
+        Instant modified) {
+    public Subscription withOwner(Optional<SubscriptionOwner> other) {
+        return new Subscription(topic, name, id, creator, other, target, filter, created, modified);
+    }
+
+    public Subscription changed(SubscriptionTarget newTarget, SubscriptionFilter newFilter, Instant time) {
+        return new Subscription(topic, name, id, creator, owner, newTarget, newFilter, created, time);
+    }
+}

@@ -46,10 +46,17 @@ public interface TopicBroker {
 
     /** Creates a subscription, which from then on receives the messages that match its filter. */
     CompletionStage<Subscription> subscribe(
-            Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter);
+            Topic topic,
+            SubscriptionName name,
+            String creator,
+            Optional<SubscriptionOwner> owner,
+            SubscriptionTarget target,
+            SubscriptionFilter filter);
+
+    SubscriptionOwners owners();
 
     /**
-     * Replaces the filter and the target of a subscription. The new target must be of the same kind, and it also
+     * Stores the subscription with this filter and target. The new target must be of the same kind, and it also
      * receives the messages that have not been pushed yet.
      */
     CompletionStage<Subscription> update(
@@ -58,7 +65,7 @@ public interface TopicBroker {
     /** Deletes a subscription and the messages that it has not pushed yet. */
     CompletionStage<Void> delete(Subscription subscription);
 
-    /** Returns how many messages of the subscription have not been pushed yet. */
+    /** Returns how many messages of the subscription have not been delivered yet. */
     long count(Subscription subscription);
 
     /** Returns the health of the subscription's endpoint, or an empty result unless it is an HTTP endpoint. */

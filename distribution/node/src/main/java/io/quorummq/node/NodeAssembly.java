@@ -55,6 +55,7 @@ import io.quorummq.control.split.Splits;
 import io.quorummq.control.split.automatic.AutoSplitMeters;
 import io.quorummq.control.split.automatic.LoadReporter;
 import io.quorummq.control.status.ClusterReports;
+import io.quorummq.control.status.HeldSubscriptionWarnings;
 import io.quorummq.control.status.ReplicaVerifier;
 import io.quorummq.control.status.UnreadableItemWarnings;
 import io.quorummq.node.monitoring.CertificateExpiryMonitor;
@@ -280,6 +281,7 @@ final class NodeAssembly {
                 reports,
                 verifier,
                 new UnreadableItemWarnings(shards),
+                new HeldSubscriptionWarnings(shards),
                 new DataShardLevels(shards, metadata.level(), metadata.initializer()),
                 ports.acceptors(),
                 ports.router().vanishedNodeCheck(management.leaders()::unreachableNodes),

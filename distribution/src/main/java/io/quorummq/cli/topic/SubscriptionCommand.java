@@ -35,20 +35,22 @@ import picocli.CommandLine.Spec;
 public final class SubscriptionCommand implements Runnable {
 
     private static final List<String> LISTS = List.of("filterTag", "bindingKey");
-    private static final List<String> OF_ENDPOINTS = List.of(
+    private static final List<String> NAMES = List.of(
+            "owner",
             "notifyStrategy",
             "notifyContentFormat",
             "deadLetterQueueName",
             "signatureKey",
             "ordered",
             "includeMetadata");
-    private static final AttributeParser NEW = new AttributeParser("a subscription", OF_ENDPOINTS, LISTS);
+    private static final AttributeParser NEW = new AttributeParser("a subscription", NAMES, LISTS);
     private static final AttributeParser CHANGED = new AttributeParser(
             "a subscription",
-            Stream.concat(Stream.of("endpoint"), OF_ENDPOINTS.stream()).toList(),
+            Stream.concat(Stream.of("endpoint"), NAMES.stream()).toList(),
             LISTS);
     private static final String ATTRIBUTES =
-            "Message filter: filterTag or bindingKey, up to five times. For an HTTP endpoint also:"
+            "The user on whose permission it delivers: owner. Message filter: filterTag or bindingKey, up to five"
+                    + " times. For an HTTP endpoint also:"
                     + " notifyStrategy (EXPONENTIAL_DECAY_RETRY, BACKOFF_RETRY), notifyContentFormat (JSON,"
                     + " SIMPLIFIED, CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueueName and"
                     + " signatureKey (none removes either), ordered and includeMetadata (0 or 1)";
@@ -81,9 +83,15 @@ public final class SubscriptionCommand implements Runnable {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "List the subscriptions of a topic and their endpoints.")
+            description = "List subscriptions with their endpoints and owners.")
     int list(
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(
+                            index = "0",
+                            arity = "0..1",
+                            paramLabel = "TOPIC",
+                            description = "Topic name (default: all topics)")
+                    @Nullable
+                    String topic,
             @Parameters(
                             index = "1",
                             arity = "0..1",
@@ -93,18 +101,28 @@ public final class SubscriptionCommand implements Runnable {
                     String word,
             @Option(names = "--json", description = "Print a JSON array") boolean json) {
         return commands.run(spec, (client, out) -> {
-            var subscriptions = PagedListAction.SUBSCRIPTIONS
-                    .all(client, Map.of("topicName", topic, "searchWord", word == null ? "" : word))
-                    .stream()
-                    .map(ResponseRow::members)
-                    .toList();
+            var rows = topic == null
+                    ? PagedListAction.ALL_SUBSCRIPTIONS.all(client, Map.of())
+                    : PagedListAction.SUBSCRIPTIONS.all(
+                            client, Map.of("topicName", topic, "searchWord", word == null ? "" : word));
+            var subscriptions = rows.stream().map(ResponseRow::members).toList();
             if (json) {
                 JsonPrinter.print(out, subscriptions);
             } else {
-                subscriptions.forEach(subscription ->
-                        out.printf("%-20s %s%n", subscription.get("subscriptionName"), subscription.get("endpoint")));
+                subscriptions.forEach(subscription -> out.println(line(subscription)));
             }
         });
+    }
+
+    private static String line(Map<String, Object> subscription) {
+        var topic = subscription.containsKey("topicName") ? subscription.get("topicName") + "/" : "";
+        var hold = subscription.containsKey("holdReason") ? "  held, because " + subscription.get("holdReason") : "";
+        return "%-20s %s  %s%s"
+                .formatted(
+                        topic + subscription.get("subscriptionName"),
+                        subscription.get("endpoint"),
+                        subscription.containsKey("owner") ? "owner=" + subscription.get("owner") : "(no owner)",
+                        hold);
     }
 
     @Command(

@@ -11,6 +11,7 @@ public enum PagedListAction {
     CMQ_QUEUES("ListQueue", "queueList", 50),
     CMQ_TOPICS("ListTopic", "topicList", 50),
     SUBSCRIPTIONS("ListSubscriptionByTopic", "subscriptionList", 50),
+    ALL_SUBSCRIPTIONS("DescribeSubscriptions", "subscriptionList", 1000),
     QUEUES("DescribeQueues", "queueList", 1000),
     TOPICS("DescribeTopics", "topicList", 1000),
     CONSUMERS("DescribeConsumers", "consumerList", 1000),

@@ -5,6 +5,7 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.CmqTopicService;
 import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionOwner;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.ListMerger;
@@ -36,10 +37,11 @@ public final class DescribeSubscriptions implements Action {
                 : topics.visibleSubscriptions();
         var all = candidates.stream()
                 .filter(subscription -> !onlyFailing
+                        || topics.holdReason(subscription).isPresent()
                         || topics.pushStatus(subscription).filter(isTroubled).isPresent())
                 .sorted(ORDER)
                 .toList();
-        return listing.page(LIST, all, DescribeSubscriptions::searchText, one -> members(topics, one))
+        return listing.page(LIST, all, one -> searchText(topics, one), one -> members(topics, one))
                 .completedReply();
     }
 
@@ -53,12 +55,13 @@ public final class DescribeSubscriptions implements Action {
                         () -> ListMerger.byName("topicName").thenComparing(ListMerger.byName("subscriptionName")));
     }
 
-    private static String searchText(Subscription subscription) {
+    private static String searchText(CmqTopicService topics, Subscription subscription) {
         return String.join(
                 " ",
                 subscription.topic().value(),
                 subscription.name().value(),
-                subscription.target().endpoint());
+                topics.endpointOf(subscription),
+                subscription.owner().map(SubscriptionOwner::id).orElse(""));
     }
 
     private static ResponseBuilder members(CmqTopicService topics, Subscription subscription) {

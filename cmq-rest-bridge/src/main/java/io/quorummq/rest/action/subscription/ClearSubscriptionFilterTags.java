@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -20,7 +21,8 @@ public final class ClearSubscriptionFilterTags implements Action {
                         params.topicName(),
                         params.subscriptionName(),
                         UnaryOperator.identity(),
-                        filter -> filter instanceof SubscriptionFilter.ByTags ? SubscriptionFilter.ALL : filter)
+                        filter -> filter instanceof SubscriptionFilter.ByTags ? SubscriptionFilter.ALL : filter,
+                        Optional.empty())
                 .thenApply(changed -> Reply.done());
     }
 

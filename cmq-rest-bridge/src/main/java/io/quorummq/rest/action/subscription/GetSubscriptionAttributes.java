@@ -34,6 +34,7 @@ public final class GetSubscriptionAttributes implements Action {
         members.put("subscriptionName", subscription.name().value());
         members.put("subscriptionId", subscription.id());
         TargetParams.add(subscription.target(), members);
+        OwnerMembers.add(topics, subscription, members);
         FilterParams.add(subscription.filter(), members);
         if (topics.isCounting(subscription.topic())) {
             members.put("counting", 1);

@@ -2,6 +2,7 @@
 package io.quorummq.rest.action.subscription;
 
 import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.topic.CmqTopicService;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
@@ -18,9 +19,10 @@ import java.util.concurrent.CompletionStage;
 public final class ListSubscriptionByTopic implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var page = queues.topics().subscriptions(params.topicName(), Pagination.query(params));
+        var topics = queues.topics();
+        var page = topics.subscriptions(params.topicName(), Pagination.query(params));
         return CompletableFuture.completedStage(
-                Pagination.reply(page, "subscriptionList", ListSubscriptionByTopic::members));
+                Pagination.reply(page, "subscriptionList", subscription -> members(topics, subscription)));
     }
 
     @Override
@@ -28,12 +30,12 @@ public final class ListSubscriptionByTopic implements Action {
         return Route.toTopic(params);
     }
 
-    private static Map<String, Object> members(Subscription subscription) {
+    private static Map<String, Object> members(CmqTopicService topics, Subscription subscription) {
         var members = new LinkedHashMap<String, Object>();
         members.put("subscriptionId", subscription.id());
         members.put("subscriptionName", subscription.name().value());
         members.put("protocol", TargetParams.protocol(subscription.target()));
-        members.put("endpoint", subscription.target().endpoint());
+        OwnerMembers.add(topics, subscription, members);
         return members;
     }
 

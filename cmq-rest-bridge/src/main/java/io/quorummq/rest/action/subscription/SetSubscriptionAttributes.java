@@ -22,7 +22,8 @@ public final class SetSubscriptionAttributes implements Action {
                         params.topicName(),
                         params.subscriptionName(),
                         target -> TargetParams.withChanges(target, params),
-                        now -> filter.orElse(now))
+                        now -> filter.orElse(now),
+                        params.text("owner"))
                 .thenApply(changed -> Reply.done());
     }
 

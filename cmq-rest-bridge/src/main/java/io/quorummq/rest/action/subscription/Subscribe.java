@@ -18,7 +18,7 @@ public final class Subscribe implements Action {
         var target = TargetParams.target(params, queues.topics().canPushMetadata());
         var filter = FilterParams.filter(params).orElse(SubscriptionFilter.ALL);
         return queues.topics()
-                .subscribe(params.topicName(), name, target, filter)
+                .subscribe(params.topicName(), name, target, filter, params.text("owner"))
                 .thenApply(subscription -> Reply.of("subscriptionId", subscription.id()));
     }
 

@@ -137,12 +137,12 @@ public final class TargetParams {
     }
 
     /**
-     * Adds the target's attributes to the response. The signature key is never returned; the response only shows
+     * Adds the target's attributes, except the endpoint. The signature key is never returned; the response only shows
      * whether one is set.
      */
     static void add(SubscriptionTarget target, Map<String, Object> members) {
         members.put("protocol", protocol(target));
-        members.put("endpoint", target.endpoint());
+
         members.put("notifyStrategy", target.retries().name());
         if (target instanceof SubscriptionTarget.HttpTarget http) {
             members.put("notifyContentFormat", http.format().name());

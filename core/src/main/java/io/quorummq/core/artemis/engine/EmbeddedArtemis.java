@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.AcceptorChecks;
@@ -74,6 +73,7 @@ import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CoreLoginInterceptor;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.ExternalLoginMonitor;
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.artemis.security.RevokedConnectionCloser;
 import io.quorummq.core.artemis.security.xa.OpenWireBranches;
 import io.quorummq.core.artemis.split.LoadSampler;
@@ -265,7 +265,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new DeletedTemporaryQueues(),
                 server.abandonedAddresses(),
                 new QueueOwnershipPolicy(server),
-new DeletionRules(server),
+                new DeletionRules(server),
                 new InternalQueueGuard(),
                 new ExpiryScanPlugin(InstantSource.system()),
                 server.unreadable(),

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.reload;
 
-import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -57,7 +57,7 @@ record UnauthorizedConsumerCloser(ActiveMQServer server) {
         var permission = consumer.isBrowseOnly() ? CheckType.BROWSE : CheckType.CONSUME;
         try {
             new QueueOwnershipPolicy(server).check(session, consumer.getQueue(), permission);
-return server.getSecurityStore().hasPermission(address, queue, permission, session);
+            return server.getSecurityStore().hasPermission(address, queue, permission, session);
         } catch (Exception e) {
             LOG.debug("Treating a failed permission check for queue {} as a denial", queue, e);
             return false;

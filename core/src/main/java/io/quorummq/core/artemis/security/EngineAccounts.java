@@ -54,6 +54,11 @@ final class EngineAccounts implements Credentials {
     }
 
     @Override
+    public String serialOf(String secretId) {
+        return builtIn.serialOf(secretId);
+    }
+
+    @Override
     public boolean haveHashes() {
         return builtIn.haveHashes();
     }

@@ -111,11 +111,10 @@ public record QueueOwnershipPolicy(ActiveMQServer server) implements ActiveMQSer
 
     private boolean isGrantedExactly(Credential user, String match, CheckType permission) {
         var settings = server.getSecurityRepository();
-        var roles = user.roles();
-        return roles != null
-                && settings.containsExactMatch(match)
+        return settings.containsExactMatch(match)
                 && settings.getMatch(match).stream()
-                        .anyMatch(role -> permission.hasRole(role) && roles.contains(role.getName()));
+                        .anyMatch(
+                                role -> permission.hasRole(role) && user.roles().contains(role.getName()));
     }
 
     @Override
@@ -127,7 +126,10 @@ public record QueueOwnershipPolicy(ActiveMQServer server) implements ActiveMQSer
             boolean autoDeleteAddress)
             throws ActiveMQSecurityException {
         if (client != null) {
-            check(client, queue, queue.isDurable() ? CheckType.DELETE_DURABLE_QUEUE : CheckType.DELETE_NON_DURABLE_QUEUE);
+            check(
+                    client,
+                    queue,
+                    queue.isDurable() ? CheckType.DELETE_DURABLE_QUEUE : CheckType.DELETE_NON_DURABLE_QUEUE);
         }
     }
 

@@ -29,7 +29,8 @@ public record TemporaryQueueCreationPolicy(
     public void checkQueue(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
         var address = queue.getAddress();
         var user = session.getUsername();
-        var isGenerated = endsWithConnection && security.temporaryQueues().isGenerated(queue.getName().toString());
+        var isGenerated = endsWithConnection
+                && security.temporaryQueues().isGenerated(queue.getName().toString());
         if (security.hasAddressRole(user)) {
             // Artemis' own check accepts any queue on the addresses of such a role.
             var permission = AuthorizationPolicy.permissionToCreate(queue);

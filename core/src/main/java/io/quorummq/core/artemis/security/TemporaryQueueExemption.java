@@ -1,21 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import org.apache.activemq.artemis.core.server.impl.AddressInfo;
-import java.util.Optional;
-import java.util.WeakHashMap;
-import java.util.Collections;
-import java.util.Map;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credential;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.utils.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the exemption that lets clients use temporary queues without a permission, because no security setting can
@@ -44,7 +43,6 @@ final class TemporaryQueueExemption {
 
     /** The user name of the creator of each temporary destination. An entry ends with Artemis' object for the address. */
     private final Map<AddressInfo, String> owners = Collections.synchronizedMap(new WeakHashMap<>());
-
 
     TemporaryQueueExemption(Supplier<ActiveMQServer> server) {
         this.server = server;
@@ -111,6 +109,4 @@ final class TemporaryQueueExemption {
                 .filter(bound -> wildcards.isWild(bound) && !TenantResolver.spansAllTenants(bound, wildcards))
                 .anyMatch(bound -> new AddressPattern(bound, wildcards).overlaps(target));
     }
-
-    
 }

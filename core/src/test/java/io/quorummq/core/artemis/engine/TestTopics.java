@@ -32,11 +32,15 @@ import java.util.function.Supplier;
 /** Provides access to the topics of a test engine as a caller with all permissions. */
 public record TestTopics(TestEngine engine) {
     public CmqTopicService domain() {
+        return domainOf("");
+    }
+
+    public CmqTopicService domainOf(String account) {
         return new CmqTopicService(
                 engine.broker().topics(), Limits.DEFAULT, engine.broker().level(), new TopicCaller() {
                     @Override
                     public String id() {
-                        return "";
+                        return account;
                     }
 
                     @Override
@@ -80,7 +84,8 @@ public record TestTopics(TestEngine engine) {
     }
 
     public Subscription subscribe(String topic, String name, SubscriptionTarget target, SubscriptionFilter filter) {
-        return now(domain().subscribe(new TopicName(topic), new SubscriptionName(name), target, filter));
+        return now(
+                domain().subscribe(new TopicName(topic), new SubscriptionName(name), target, filter, Optional.empty()));
     }
 
     public MessageId publish(String topic, String body, String... tags) {

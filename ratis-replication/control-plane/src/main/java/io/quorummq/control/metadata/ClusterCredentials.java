@@ -8,6 +8,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.CredentialSerials;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.credential.HashedKey;
@@ -18,7 +19,9 @@ import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -48,6 +51,7 @@ public final class ClusterCredentials implements Credentials {
 
     private volatile @Nullable FileId read;
     private volatile boolean haveHashes;
+    private volatile Map<String, String> serials;
     private volatile ExternalLogins externalLogins = ExternalLogins.DISABLED;
 
     /** Computes the new text of the credential file. */
@@ -75,6 +79,7 @@ public final class ClusterCredentials implements Credentials {
                         "there are no credentials in " + copy + ": restore the file, or copy it from another node"));
         book = new ClusterCredentialStore(copy.toString(), seed);
         stored = seed;
+        serials = CredentialSerials.in(seed);
         findHashes();
     }
 
@@ -82,6 +87,12 @@ public final class ClusterCredentials implements Credentials {
     public Optional<Credential> find(String secretId) {
         refresh();
         return book.find(secretId);
+    }
+
+    @Override
+    public String serialOf(String secretId) {
+        refresh();
+        return serials.getOrDefault(secretId, "");
     }
 
     @Override
@@ -198,7 +209,12 @@ public final class ClusterCredentials implements Credentials {
 
     /** Returns the serialized credentials with one added. Fails if the ID already exists. */
     public String with(Credential added) {
-        return edited(before -> before.with(added));
+        var text = edited(before -> before.with(added));
+        // Access is named from the feature level on at which subscriptions have owners.
+        return ImplicitAccess.appliesTo(text)
+                ? text
+                : CredentialSerials.with(
+                        text, added.secretId(), UUID.randomUUID().toString());
     }
 
     /** Returns the serialized credentials with one changed. Fails if the ID does not exist. */
@@ -213,7 +229,7 @@ public final class ClusterCredentials implements Credentials {
 
     /** Returns the serialized credentials with one removed. Fails if the ID does not exist. */
     public String without(String secretId) {
-        return edited(before -> before.without(secretId));
+        return CredentialSerials.without(edited(before -> before.without(secretId)), secretId);
     }
 
     private String edited(Function<ClusterCredentialStore, String> edit) {
@@ -262,6 +278,8 @@ public final class ClusterCredentials implements Credentials {
 
     private void apply(String text) {
         var rules = ImplicitAccess.appliesTo(text) ? currentRules() : null;
+        // A user that was created again must never be seen with the serial of its predecessor.
+        serials = CredentialSerials.in(text);
         book.replaceBy(
                 rules == null
                         ? text

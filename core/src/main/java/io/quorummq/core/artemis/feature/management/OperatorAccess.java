@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
-import org.apache.activemq.artemis.core.security.CheckType;
-import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
@@ -50,7 +50,7 @@ record OperatorAccess(
         return bindings.map(Binding::getBindable)
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)
-                // Only managers see temporary queues, because anyone who knows the name of one can use it.
+                // Only managers see temporary queues, because anyone who knows the name of one can send to it.
                 .filter(queue -> isClientQueue(queue)
                         && (queue.isTemporary()
                                 ? isManager && isInTenant(queue.getAddress())

@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
-import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.unreadable.MessageExport;
 import io.quorummq.core.artemis.queue.Quarantine;
 import io.quorummq.core.artemis.queue.QuarantiningQueue;

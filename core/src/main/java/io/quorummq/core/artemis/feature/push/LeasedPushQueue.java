@@ -74,6 +74,12 @@ final class LeasedPushQueue implements PushQueue {
     private volatile Subscription subscription;
     private volatile Optional<PushDelivery> delivery = Optional.empty();
 
+    /** Completes with true when a held subscription may deliver again, and with false when it ends. */
+    private volatile CompletableFuture<Boolean> release = CompletableFuture.completedFuture(true);
+
+    /** When the subscription was last seen held. The retention begins anew then, so that a hold uses none of it. */
+    private volatile long heldMillis;
+
     /**
      * The number of messages that are being settled. An ordered subscription must not deliver the next message until
      * the settlement is stored.
@@ -160,10 +166,20 @@ final class LeasedPushQueue implements PushQueue {
 
     @Override
     public CompletionStage<List<PushMessage>> take(int most, Duration lease) {
+        if (isHeld()) {
+            var released = new CompletableFuture<Boolean>();
+            release = released;
+            return released.thenCompose(
+                    delivers -> delivers ? take(most, lease) : CompletableFuture.completedStage(List.of()));
+        }
         return gate.receiver()
                 .receive(most, FOREVER, lease, reading)
                 .exceptionally(LeasedPushQueue::noneWhenClosed)
                 .thenCompose(taken -> {
+                    if (!taken.isEmpty() && isHeld()) {
+                        // The request was made before the owner lost the permission.
+                        return releaseAll(taken).thenCompose(done -> take(most, lease));
+                    }
                     var messages = new ArrayList<PushMessage>();
                     for (var leased : taken) {
                         addOrDeadLetter(leased, messages);
@@ -172,6 +188,39 @@ final class LeasedPushQueue implements PushQueue {
                             ? take(most, lease)
                             : CompletableFuture.completedStage(messages);
                 });
+    }
+
+    private boolean isHeld() {
+        var isHeld = topics.isHeld(subscription());
+        if (isHeld) {
+            heldMillis = context.now();
+        }
+        return isHeld;
+    }
+
+    private CompletableFuture<Void> releaseAll(List<LeasedPushMessage> taken) {
+        return CompletableFuture.allOf(taken.stream()
+                .map(leased -> releaseUnattempted(leased.handle()).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Lets a request that waits for the owner's permission continue once that has returned. */
+    void checkHold() {
+        if (!release.isDone() && !endIfClosed() && !isHeld()) {
+            release.complete(true);
+        }
+    }
+
+    boolean endIfClosed() {
+        if (isClosed()) {
+            end();
+            return true;
+        }
+        return false;
+    }
+
+    void end() {
+        release.complete(false);
     }
 
     /**
@@ -209,7 +258,7 @@ final class LeasedPushQueue implements PushQueue {
 
     private boolean isTooOld(MessageReference ref) {
         var published = MessageMapper.enqueuedMillis(ref.getMessage());
-        return published > 0 && published + RETENTION.toMillis() <= context.now();
+        return published > 0 && Math.max(published, heldMillis) + RETENTION.toMillis() <= context.now();
     }
 
     private PushMessage message(LeasedPushMessage leased) {
@@ -306,8 +355,9 @@ final class LeasedPushQueue implements PushQueue {
         return subscription().target() instanceof SubscriptionTarget.HttpTarget target && target.ordered();
     }
 
+    /** The owner of a held subscription may still read the dead-letter queue that it has chosen. */
     private Optional<QueueName> deadLetterQueue() {
-        return subscription().target() instanceof SubscriptionTarget.HttpTarget target
+        return subscription().target() instanceof SubscriptionTarget.HttpTarget target && !isHeld()
                 ? target.deadLetterQueue()
                 : Optional.empty();
     }
@@ -427,7 +477,8 @@ final class LeasedPushQueue implements PushQueue {
     CompletionStage<Void> evictOldest() {
         var first = gate.peekFirstMessage();
         var excess = gate.backlogBytes() - bytesMax;
-        if (first == null || (excess <= 0 && !isTooOld(first))) {
+        var isHeld = isHeld();
+        if (first == null || (excess <= 0 && (isHeld || !isTooOld(first)))) {
             return CompletableFuture.completedStage(null);
         }
         var before = gate.getMessageCount();

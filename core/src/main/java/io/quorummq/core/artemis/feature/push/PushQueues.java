@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.topic.PushStatus;
+import io.quorummq.core.topic.SubscriptionTarget;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * runs.
  */
 public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQServerQueuePlugin {
+    private static final Duration HOLD_CHECK_PERIOD = Duration.ofSeconds(1);
+
     private final ActiveMQServer server;
     private final EngineContext context;
     private final long bytesMax;
@@ -53,6 +56,10 @@ public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQSer
     public void pushTo(PushListener pusher) {
         listener = pusher;
         context.queues().loaded().forEach(this::open);
+        BackgroundTasks.every(
+                server.getScheduledPool(),
+                HOLD_CHECK_PERIOD,
+                () -> open.values().forEach(LeasedPushQueue::checkHold));
         scan = server.getScheduledPool()
                 .scheduleWithFixedDelay(this::scan, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -71,12 +78,16 @@ public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQSer
             return;
         }
         var topics = context.part(TopicEngine.class);
-        InternalQueues.PUSH.id(gate.getName()).flatMap(topics::find).ifPresent(subscription -> {
-            var made = new LeasedPushQueue(server, context, gate, topics, subscription, pusher, bytesMax);
-            if (open.putIfAbsent(gate.getID(), made) == null) {
-                pusher.opened(made);
-            }
-        });
+        InternalQueues.PUSH
+                .id(gate.getName())
+                .flatMap(topics::find)
+                .filter(found -> found.target() instanceof SubscriptionTarget.HttpTarget)
+                .ifPresent(subscription -> {
+                    var made = new LeasedPushQueue(server, context, gate, topics, subscription, pusher, bytesMax);
+                    if (open.putIfAbsent(gate.getID(), made) == null) {
+                        pusher.opened(made);
+                    }
+                });
     }
 
     @Override
@@ -97,7 +108,7 @@ public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQSer
     }
 
     private void scan() {
-        open.values().removeIf(LeasedPushQueue::isClosed);
+        open.values().removeIf(LeasedPushQueue::endIfClosed);
         if (!context.isPaused()) {
             open.values()
                     .forEach(queue -> BackgroundTasks.logFailure(
@@ -107,6 +118,7 @@ public final class PushQueues implements EnginePart, HttpDeliveries, ActiveMQSer
 
     @Override
     public void close() {
+        open.values().forEach(LeasedPushQueue::end);
         if (scan != null) {
             scan.cancel(false);
         }

@@ -20,6 +20,8 @@ import io.quorummq.core.topic.PushStatus;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.SubscriptionOwner;
+import io.quorummq.core.topic.SubscriptionOwners;
 import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicBroker;
@@ -133,14 +135,19 @@ public final class ArtemisTopics implements TopicBroker {
 
     @Override
     public CompletionStage<Subscription> subscribe(
-            Topic topic, SubscriptionName name, String owner, SubscriptionTarget target, SubscriptionFilter filter) {
+            Topic topic,
+            SubscriptionName name,
+            String creator,
+            Optional<SubscriptionOwner> owner,
+            SubscriptionTarget target,
+            SubscriptionFilter filter) {
         return control.call(() -> {
             requireStorable(target);
             tenants.requireSubscriptionCapacity(TopicCatalog.addressOf(topic.name()));
             catalog.ensureStored(topic);
             var now = now();
             var id = subscriptions.idFor(topic.name(), name, target);
-            var made = new Subscription(topic.name(), name, id, owner, target, filter, now, now);
+            var made = new Subscription(topic.name(), name, id, creator, owner, target, filter, now, now);
             subscriptions.add(made);
             subscriptions.queueOf(made).ifPresent(deliveries::open);
             return made;
@@ -148,19 +155,16 @@ public final class ArtemisTopics implements TopicBroker {
     }
 
     @Override
+    public SubscriptionOwners owners() {
+        return new EngineSubscriptionOwners(server);
+    }
+
+    @Override
     public CompletionStage<Subscription> update(
             Subscription subscription, SubscriptionTarget target, SubscriptionFilter filter) {
         return control.call(() -> {
             requireStorable(target);
-            var changed = new Subscription(
-                    subscription.topic(),
-                    subscription.name(),
-                    subscription.id(),
-                    subscription.owner(),
-                    target,
-                    filter,
-                    subscription.created(),
-                    now());
+            var changed = subscription.changed(target, filter, now());
             subscriptions.change(changed);
             return changed;
         });
@@ -181,7 +185,10 @@ public final class ArtemisTopics implements TopicBroker {
 
     @Override
     public Optional<PushStatus> pushStatus(Subscription subscription) {
-        return subscriptions.queueOf(subscription).map(deliveries::status);
+        return subscriptions
+                .queueOf(subscription)
+                .filter(queue -> subscription.target() instanceof SubscriptionTarget.HttpTarget)
+                .map(deliveries::status);
     }
 
     @Override

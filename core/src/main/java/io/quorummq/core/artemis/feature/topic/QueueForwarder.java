@@ -5,12 +5,14 @@ import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
+import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -21,6 +23,7 @@ import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.server.transformer.Transformer;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,13 @@ final class QueueForwarder implements Divert {
     private final SimpleString name;
     private final SimpleString topic;
     private final Filter filter;
+    private final SubscriptionBacklog backlog;
     private volatile SimpleString queue;
+
+    /** Whether new messages must wait behind those that were kept while the subscription was held. */
+    private volatile boolean isBehind;
+
+    private volatile boolean hasBacklogQueue;
 
     QueueForwarder(
             ActiveMQServer server,
@@ -42,13 +51,17 @@ final class QueueForwarder implements Divert {
             SimpleString name,
             SimpleString topic,
             QueueName queue,
-            Filter filter) {
+            Filter filter,
+            SubscriptionBacklog backlog) {
         this.server = server;
         this.owners = owners;
         this.name = name;
         this.topic = topic;
         this.queue = QueueAddress.of(queue);
         this.filter = filter;
+        this.backlog = backlog;
+        this.hasBacklogQueue = backlog.find().isPresent();
+        this.isBehind = hasBacklogQueue;
     }
 
     /** Routes a copy of the message to the queue, in the publisher's transaction if there is one. */
@@ -59,6 +72,38 @@ final class QueueForwarder implements Divert {
         if (isForOneQueue || (context.getRoutingType() != RoutingType.MULTICAST && !isForTopicOnly(context))) {
             return;
         }
+        if (isBehind || isHeld()) {
+            isBehind = true;
+            var kept = backlog.create();
+            hasBacklogQueue = true;
+            context.addQueue(topic, kept);
+            return;
+        }
+        var copy = copyOf(message);
+        var router = MessageRouter.of(server);
+        router.routeCopy(
+                router.routingOf(message, context), this, Origin.SUBSCRIPTION, copy, toQueue(context.getTransaction()));
+    }
+
+    boolean isHeld() {
+        return backlog.isHeld();
+    }
+
+    /** Returns the queue of the kept messages if it has any, or if new messages still go there. */
+    Optional<GateQueue> backlogToMove() {
+        return hasBacklogQueue ? backlog.find().filter(kept -> isBehind || kept.activeCount() > 0) : Optional.empty();
+    }
+
+    void onBacklogMoved() {
+        isBehind = false;
+    }
+
+    /** Routes a copy of a message that was kept to the queue. */
+    void forward(Message kept, Transaction tx) throws Exception {
+        MessageRouter.of(server).route(copyOf(kept), Origin.SUBSCRIPTION, toQueue(tx));
+    }
+
+    private Message copyOf(Message message) throws Exception {
         var target = queue;
         var isRemote = owners.isRemote(target.toString());
         if (!isRemote) {
@@ -73,12 +118,15 @@ final class QueueForwarder implements Divert {
         if (isRemote) {
             ForwardMode.SUBSCRIPTION.applyTo(copy);
         }
-        var toQueue = new RoutingContextImpl(context.getTransaction()).setRoutingType(RoutingType.ANYCAST);
+        return copy;
+    }
+
+    private static RoutingContext toQueue(@Nullable Transaction tx) {
+        var toQueue = new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST);
         toQueue.setReusable(false);
         // Two topics may feed one queue, and each copy is a separate message regardless of the producer's duplicate ID.
         toQueue.setDuplicateDetection(false);
-        var router = MessageRouter.of(server);
-        router.routeCopy(router.routingOf(message, context), this, Origin.SUBSCRIPTION, copy, toQueue);
+        return toQueue;
     }
 
     /**

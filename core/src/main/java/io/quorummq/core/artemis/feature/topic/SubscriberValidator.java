@@ -97,10 +97,9 @@ final class SubscriberValidator {
     void requireCapacity(SimpleString topic, List<Message> messages) throws ActiveMQException {
         requireServed(topic, messages);
         for (var subscriber : of(topic)) {
-            if (subscriber.getBindable() instanceof QueueForwarder forwarder
-                    && server.locateQueue(forwarder.getForwardAddress()) instanceof GateQueue queue) {
+            if (subscriber.getBindable() instanceof QueueForwarder forwarder) {
                 requireCapacity(
-                        queue,
+                        forwarder,
                         messages.stream()
                                 .filter(message -> accepts(subscriber, message))
                                 .toList());
@@ -108,8 +107,10 @@ final class SubscriberValidator {
         }
     }
 
-    private void requireCapacity(GateQueue queue, List<Message> messages) {
-        if (messages.isEmpty() || queue.rules().record().isEmpty()) {
+    void requireCapacity(QueueForwarder forwarder, List<Message> messages) {
+        if (messages.isEmpty()
+                || !(server.locateQueue(forwarder.getForwardAddress()) instanceof GateQueue queue)
+                || queue.rules().record().isEmpty()) {
             return;
         }
         var areDelayed = MessageMapper.dueMillis(messages.get(0)) > clock.millis();

@@ -12,6 +12,7 @@ import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.SubscriptionOwners;
 import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.TopicName;
 import java.util.Comparator;
@@ -21,21 +22,22 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Manages CMQ subscriptions. Each is a binding on its topic's address: either a forwarder to a queue or a queue of
- * messages to push. A subscription's record is stored after its push queue is created and deleted before that queue, so
- * a push queue without a record is a leftover.
+ * messages to push. A forwarder that is held gets such a queue too. A subscription's record is deleted before its push
+ * queue, so a push queue without a record is a leftover.
  */
 final class SubscriptionManager {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionManager.class);
@@ -44,6 +46,8 @@ final class SubscriptionManager {
     private final ActiveMQServer server;
     private final TopicRecords records;
     private final TenantResolver owners;
+    private final SubscriptionOwners users;
+    private final Map<String, QueueForwarder> forwarders = new ConcurrentHashMap<>();
     private final Map<String, BoundSubscription> bound = new ConcurrentHashMap<>();
 
     /** These deliver no messages, but keep their push queues. They are keyed by ID. */
@@ -55,6 +59,7 @@ final class SubscriptionManager {
         this.server = server;
         this.records = records;
         this.owners = owners;
+        this.users = new EngineSubscriptionOwners(server);
     }
 
     /**
@@ -82,8 +87,18 @@ final class SubscriptionManager {
     Optional<Filter> filterOf(SimpleString queue) {
         var id = InternalQueues.PUSH.id(queue);
         return id.map(bound::get)
-                .<Filter>map(BoundSubscription::filter)
+                .<Filter>map(one ->
+                        one.subscription.target() instanceof SubscriptionTarget.QueueTarget ? noMessage() : one.filter)
                 .or(() -> id.map(unreadable::get).map(UnreadableSubscription::matcher));
+    }
+
+    /** Only its forwarder routes messages to the queue of a held subscription. */
+    private static Filter noMessage() {
+        try {
+            return FilterImpl.createFilter("FALSE");
+        } catch (ActiveMQException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /**
@@ -164,20 +179,32 @@ final class SubscriptionManager {
         if (made.subscription.target() instanceof SubscriptionTarget.QueueTarget ofQueue) {
             forward(made, ofQueue.queue());
         } else {
-            server.createQueue(
-                    QueueConfiguration.of(InternalQueues.PUSH.name(made.subscription.id()))
-                            .setAddress(TopicCatalog.addressOf(made.subscription.topic()))
-                            .setRoutingType(RoutingType.MULTICAST)
-                            .setDurable(true)
-                            .setAutoDelete(false)
-                            .setAutoCreateAddress(true),
-                    true);
+            createPushQueue(made.subscription);
         }
+    }
+
+    private void createPushQueue(Subscription subscription) throws Exception {
+        server.createQueue(
+                QueueConfiguration.of(InternalQueues.PUSH.name(subscription.id()))
+                        .setAddress(TopicCatalog.addressOf(subscription.topic()))
+                        .setRoutingType(RoutingType.MULTICAST)
+                        .setDurable(true)
+                        .setAutoDelete(false)
+                        .setAutoCreateAddress(true),
+                true);
     }
 
     private void forward(BoundSubscription made, QueueName queue) throws Exception {
         var topic = TopicCatalog.addressOf(made.subscription.topic());
-        var forwarder = new QueueForwarder(server, owners, forwarderOf(made.subscription), topic, queue, made.filter);
+        var forwarder = new QueueForwarder(
+                server,
+                owners,
+                forwarderName(made.subscription),
+                topic,
+                queue,
+                made.filter,
+                new Backlog(made.subscription));
+        forwarders.put(made.subscription.id(), forwarder);
         disableDeadLetterOnNoRoute(topic.toString());
         server.getPostOffice()
                 .addBinding(new DivertBinding(server.getStorageManager().generateID(), topic, forwarder));
@@ -212,7 +239,7 @@ final class SubscriptionManager {
         }
     }
 
-    private static SimpleString forwarderOf(Subscription subscription) {
+    private static SimpleString forwarderName(Subscription subscription) {
         return SimpleString.of(FORWARDER + subscription.id());
     }
 
@@ -225,9 +252,8 @@ final class SubscriptionManager {
         records.store(changed);
         now.filter.change(changed.filter());
         bound.put(changed.id(), new BoundSubscription(changed, now.filter));
-        if (changed.target() instanceof SubscriptionTarget.QueueTarget ofQueue
-                && server.getPostOffice().getBinding(forwarderOf(changed)).getBindable() instanceof Divert forwarder) {
-            forwarder.setForwardAddress(QueueAddress.of(ofQueue.queue()));
+        if (changed.target() instanceof SubscriptionTarget.QueueTarget ofQueue) {
+            forwarderOf(changed).orElseThrow().setForwardAddress(QueueAddress.of(ofQueue.queue()));
         }
     }
 
@@ -239,9 +265,10 @@ final class SubscriptionManager {
     }
 
     private void unbind(Subscription subscription) throws Exception {
-        if (subscription.target() instanceof SubscriptionTarget.QueueTarget) {
-            server.getPostOffice().removeBinding(forwarderOf(subscription), null, false);
-        } else if (queueOf(subscription).isPresent()) {
+        if (forwarders.remove(subscription.id()) != null) {
+            server.getPostOffice().removeBinding(forwarderName(subscription), null, false);
+        }
+        if (queueOf(subscription).isPresent()) {
             server.destroyQueue(InternalQueues.PUSH.name(subscription.id()), null, false, true, false);
         }
     }
@@ -290,7 +317,11 @@ final class SubscriptionManager {
         }
     }
 
-    /** Returns the queue of messages waiting to be pushed, if the subscription is a push subscription. */
+    Optional<QueueForwarder> forwarderOf(Subscription subscription) {
+        return Optional.ofNullable(forwarders.get(subscription.id()));
+    }
+
+    /** Returns the queue of messages waiting to be delivered. A subscription for a queue has one only if it was held. */
     Optional<GateQueue> queueOf(Subscription subscription) {
         return pushQueue(subscription.id());
     }
@@ -299,5 +330,32 @@ final class SubscriptionManager {
         return Optional.ofNullable(server.locateQueue(InternalQueues.PUSH.name(id)))
                 .filter(GateQueue.class::isInstance)
                 .map(GateQueue.class::cast);
+    }
+
+    private final class Backlog implements SubscriptionBacklog {
+        private final Subscription first;
+
+        Backlog(Subscription first) {
+            this.first = first;
+        }
+
+        @Override
+        public boolean isHeld() {
+            var now = bound.get(first.id());
+            return now != null && users.holdReason(now.subscription).isPresent();
+        }
+
+        @Override
+        public Optional<GateQueue> find() {
+            return queueOf(first);
+        }
+
+        @Override
+        public GateQueue create() throws Exception {
+            if (find().isEmpty()) {
+                createPushQueue(first);
+            }
+            return find().orElseThrow();
+        }
     }
 }

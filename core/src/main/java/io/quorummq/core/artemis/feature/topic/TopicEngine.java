@@ -11,9 +11,11 @@ import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.trace.TracedTopics;
 import io.quorummq.core.artemis.tenant.TenantEngine;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,6 +36,8 @@ import org.slf4j.LoggerFactory;
 /** Restores topics and subscriptions on each new leader before the first message is accepted. */
 public final class TopicEngine implements SendStep.Provider, QueueDependents, ActiveMQServerAddressPlugin {
     private static final Logger LOG = LoggerFactory.getLogger(TopicEngine.class);
+
+    private static final Duration HOLD_CHECK_PERIOD = Duration.ofSeconds(1);
 
     private final ActiveMQServer server;
     private final TopicCatalog catalog;
@@ -106,6 +110,11 @@ public final class TopicEngine implements SendStep.Provider, QueueDependents, Ac
     /** Returns the CMQ subscriptions of all topics in no particular order. */
     public Stream<Subscription> all() {
         return subscriptions.all();
+    }
+
+    /** Returns whether the subscription must not deliver, because its owner lacks the permission. */
+    public boolean isHeld(Subscription subscription) {
+        return new EngineSubscriptionOwners(server).holdReason(subscription).isPresent();
     }
 
     /** Returns the current state of the subscription with the given ID. */
@@ -187,9 +196,12 @@ public final class TopicEngine implements SendStep.Provider, QueueDependents, Ac
         catalog.addressRemoved(address);
     }
 
-    /** Deletes the push queues of subscriptions that were never stored or have been deleted. */
+    /** Deletes the push queues of subscriptions that were never stored or have been deleted, and watches the owners. */
     @Override
     public void start() {
+        var holds = new SubscriptionHoldMonitor(
+                subscriptions, new EngineSubscriptionOwners(server), new HeldMessageMover(server, subscribers));
+        BackgroundTasks.every(server.getScheduledPool(), HOLD_CHECK_PERIOD, holds::check);
         server.getPostOffice()
                 .getAllBindings()
                 .map(binding -> binding.getUniqueName())

@@ -14,6 +14,7 @@ import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.SubscriptionOwner;
 import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.Tags;
 import io.quorummq.core.topic.Topic;
@@ -37,6 +38,8 @@ final class TopicRecords {
     private static final String ENDED = "ended";
     private static final String TENANT = "tenant";
     private static final String KEY_ENCODED = "signatureKeyEncoded";
+    private static final String OWNER_ACCOUNT = "ownerAccount";
+    private static final String OWNER_SERIAL = "ownerSerial";
     private static final String TOPIC_ITEM = "topic-attributes";
 
     private final KeyValueRecords topics;
@@ -84,6 +87,7 @@ final class TopicRecords {
                 new SubscriptionName(fields.get("name")),
                 id,
                 fields.get("owner"),
+                owner(fields),
                 new SubscriptionTarget.QueueTarget(queue, RetryPolicy.EXPONENTIAL_DECAY_RETRY),
                 filter(fields),
                 Instant.EPOCH,
@@ -154,7 +158,7 @@ final class TopicRecords {
                 .put("topic", subscription.topic().address())
                 .put("name", subscription.name().value())
                 .put("id", subscription.id())
-                .put("owner", subscription.owner())
+                .put("owner", subscription.creator())
                 .put("created", subscription.created())
                 .put("modified", subscription.modified());
         var queue = subscription.target().referencedQueue();
@@ -162,6 +166,9 @@ final class TopicRecords {
                 || !queue.map(QueueName::isCmqName).orElse(true)) {
             fields.put(TENANT, subscription.topic().tenant().value());
         }
+        subscription
+                .owner()
+                .ifPresent(owner -> fields.put(OWNER_ACCOUNT, owner.account()).put(OWNER_SERIAL, owner.serial()));
         put(fields, subscription.filter());
         put(fields, subscription.target());
         subscriptions.store(subscription.id(), fields.toString());
@@ -207,10 +214,16 @@ final class TopicRecords {
                 new SubscriptionName(fields.get("name")),
                 fields.get("id"),
                 fields.get("owner"),
+                owner(fields),
                 target(fields, topic.tenant()),
                 filter(fields),
                 fields.time("created"),
                 fields.time("modified"));
+    }
+
+    /** The field {@code owner} has the creator. */
+    private static Optional<SubscriptionOwner> owner(RecordFields fields) {
+        return fields.find(OWNER_ACCOUNT).map(account -> new SubscriptionOwner(account, fields.get(OWNER_SERIAL)));
     }
 
     private static SubscriptionTarget target(RecordFields fields, TenantName tenant) {

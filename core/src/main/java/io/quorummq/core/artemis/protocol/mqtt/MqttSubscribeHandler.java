@@ -110,7 +110,8 @@ final class MqttSubscribeHandler {
         }
         if (existing != null
                 && isNew
-                && (engine.queues().isForeign(existing, filter, session.owner(), artemis::serverSession) || spread.isSharedElsewhere(filter))) {
+                && (engine.queues().isForeign(existing, filter, session.owner(), artemis::serverSession)
+                        || spread.isSharedElsewhere(filter))) {
             return rejectQueueName(filter);
         }
         store.trackFilter(filter);
@@ -159,7 +160,7 @@ final class MqttSubscribeHandler {
                         artemis.connection().getRemoteAddress(),
                         () -> "the subscription to " + filter + " needs the queue name " + name
                                 + ", which is in use. Choose another client id or share name, or grant"
- + " consume on the queue name to join the shared subscription of another user");
+                                + " consume on the queue name to join the shared subscription of another user");
         return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
     }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
-import org.apache.activemq.artemis.core.security.CheckType;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.credential.ExternalAccount;
@@ -15,6 +14,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -86,7 +86,8 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
      * Returns whether an existing queue belongs to something other than this subscription. Artemis names a queue after
      * the client id or share name and the topic, and would use any queue with that name.
      */
-    boolean isForeign(Queue queue, String filter, @Nullable String sessionOwner, Callable<ServerSession> client) throws Exception {
+    boolean isForeign(Queue queue, String filter, @Nullable String sessionOwner, Callable<ServerSession> client)
+            throws Exception {
         if (!queue.getAddress().equals(store.address(filter))) {
             return true;
         }
@@ -97,7 +98,9 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
             var parts = MQTTUtil.decomposeSharedSubscriptionTopicFilter(filter);
             var account = CredentialSecurityManager.accountOf(client.call());
             return store.has(parts.getA(), parts.getB())
-                    || new QueueOwnershipPolicy(server).missingPermission(account, queue, CheckType.CONSUME).isPresent();
+                    || new QueueOwnershipPolicy(server)
+                            .missingPermission(account, queue, CheckType.CONSUME)
+                            .isPresent();
         }
         var creator = queue.getUser();
         var owner = ExternalAccount.nameIn(Objects.toString(sessionOwner, ""));

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import org.apache.activemq.artemis.core.security.CheckType;
-import io.quorummq.core.artemis.security.DelegatedLogin;
-import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
+import io.quorummq.core.artemis.security.DelegatedLogin;
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.concurrent.Callable;
@@ -18,6 +17,7 @@ import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -87,7 +87,7 @@ record SessionQueueRules(
         var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
         var routing = session.getRoutingTypeFromPrefix(queue.getAddress(), queue.getRoutingType());
         temporaryQueues().checkQueue(QueueConfiguration.of(bare).setRoutingType(routing), endsWithConnection);
-new QueueOwnershipPolicy(server).checkNewQueueAt(address, session);
+        new QueueOwnershipPolicy(server).checkNewQueueAt(address, session);
         admission
                 .limits()
                 .queues()
@@ -126,7 +126,7 @@ new QueueOwnershipPolicy(server).checkNewQueueAt(address, session);
             }
             shardRules.requireLocal(address);
             var created = make.call();
-claimIfTemporary(address);
+            claimIfTemporary(address);
             if (created instanceof Queue queue) {
                 admission.wildcardQueues().afterCreate(session, queue);
                 deleteIfOrphaned(queue);
@@ -159,7 +159,7 @@ claimIfTemporary(address);
         }
     }
 
-TemporaryQueueCreationPolicy temporaryQueues() {
+    TemporaryQueueCreationPolicy temporaryQueues() {
         return new TemporaryQueueCreationPolicy(server, admission.security(), session);
     }
 

@@ -370,7 +370,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             if (!uncheckedConsumers.contains(id)) {
                 queueRules.admitConsumer(removePrefix(own), browseOnly);
             }
-            return super.createConsumer(id, own,
+            return super.createConsumer(
+                    id,
+                    own,
                     filter,
                     protocol.consumerPriority(priority),
                     browseOnly,

@@ -398,7 +398,7 @@ class PushQueueTest {
     }
 
     /** Records the push queues that an engine opens. */
-    private static final class RecordingPushListener implements PushListener {
+    static final class RecordingPushListener implements PushListener {
         final Map<String, PushQueue> queues = new ConcurrentHashMap<>();
         final List<Boolean> gaveUp = new CopyOnWriteArrayList<>();
 

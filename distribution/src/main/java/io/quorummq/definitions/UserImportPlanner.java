@@ -91,7 +91,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
                 user.has("roles") && withholdsRoles(wanted, null) ? Set.of(Credential.FULL_ACCESS) : wanted.roles(),
                 wanted.tenant(),
                 wanted.target());
-        var generated = users.registry().isRemote()
+        var generated = users.registry().isRemote() || !wanted.canSign()
                 ? " with a key that is not shown: get another one with 'quorummq credential set --new-key'"
                 : " with a new key: see 'quorummq credential list --keys'";
         plan.add(

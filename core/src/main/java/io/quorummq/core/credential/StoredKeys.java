@@ -8,12 +8,17 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /**
  * The rules for the three forms in which a key is stored: plain text for a credential that signs, a {@link KeyVerifier} for
  * any other, and a {@link HashedKey} for a password that was imported as a hash.
  */
 public final class StoredKeys {
+    /** A change of the credentials hashes for about a second at most, because other changes wait for it. */
+    private static final int BATCH_CREDENTIALS_MAX = 250;
+
     private StoredKeys() {}
 
     public static boolean isPlaintext(String stored) {
@@ -49,6 +54,13 @@ public final class StoredKeys {
     /** Returns whether the credential has a key in plain text although it never signs. */
     public static boolean needVerifiers(Credential credential) {
         return !credential.canSign() && !credential.plaintextKeys().isEmpty();
+    }
+
+    /** Returns a change that applies {@link #withVerifiers} to a limited number of credentials. */
+    public static UnaryOperator<Credential> batchOfVerifiers(SecureRandom random) {
+        var left = new AtomicInteger(BATCH_CREDENTIALS_MAX);
+        return credential ->
+                needVerifiers(credential) && left.getAndDecrement() > 0 ? withVerifiers(credential, random) : credential;
     }
 
     /** Returns the credential with verifiers in place of the keys that {@linkplain #needVerifiers need them}. */

@@ -14,6 +14,7 @@ import io.quorummq.control.configuration.PendingChanges;
 import io.quorummq.control.credential.AccessMigration;
 import io.quorummq.control.credential.CredentialCommandHandler;
 import io.quorummq.control.credential.CredentialMonitor;
+import io.quorummq.control.credential.KeyMigration;
 import io.quorummq.control.credential.LoginMoveCheck;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.leadership.LeaderBalancer;
@@ -244,6 +245,7 @@ final class NodeAssembly {
                 credentialCommands(),
                 new LoginMoveCheck(shards, layout, level),
                 new CredentialMonitor(metadata.credentials(), shards),
+                new KeyMigration(metadata.credentials(), level, shards, node.random()),
                 new AccessMigration(self, metadata.credentials(), level, shards, peers),
                 new TransferHandler(peers, node.scheduler()),
                 balancer,

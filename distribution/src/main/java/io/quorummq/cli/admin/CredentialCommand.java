@@ -116,7 +116,7 @@ public final class CredentialCommand implements Runnable {
             description = "List the IDs and roles of all credentials. Keys are printed only with --keys.")
     void list(
             @Mixin ClusterOptions cluster,
-            @Option(names = "--keys", description = "Also print the secret keys") boolean isWithKeys,
+            @Option(names = "--keys", description = "Also print the stored keys, which are verifiers unless the ID begins with AKID") boolean isWithKeys,
             @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
         var users = users(cluster);

@@ -20,9 +20,12 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.KeyVerifier;
+import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -39,6 +42,7 @@ public final class CredentialCommandHandler implements NodeService {
     private final ReplicatedFeatureLevel level;
     private final LoginMoveCheck moves;
     private final MetadataPropagation propagation;
+    private final SecureRandom random = new SecureRandom();
 
     public CredentialCommandHandler(
             ClusterCredentials credentials,
@@ -99,9 +103,10 @@ public final class CredentialCommandHandler implements NodeService {
         return write(context, request.secretId() + describe(change), () -> {
             requireLevel();
             requireLevelFor(change.near());
+            requireLevelForKey(change.newKey());
             requireAssignable(change.roles());
             return credentials.changed(
-                    request.secretId(), before -> change.applyTo(before, named -> exists(named, context)));
+                    request.secretId(), before -> storedForm(change.applyTo(before, named -> exists(named, context))));
         });
     }
 
@@ -151,7 +156,19 @@ public final class CredentialCommandHandler implements NodeService {
             throw CredentialException.noGrant(secretId);
         }
         requireAssignable(roles);
-        return new Credential(secretId, secretKey).withRoles(roles);
+        requireLevelForKey(secretKey);
+        return storedForm(new Credential(secretId, secretKey).withRoles(roles));
+    }
+
+    private Credential storedForm(Credential credential) {
+        return level.allows(FeatureLevel.KEY_VERIFIERS) ? StoredKeys.withVerifiers(credential, random) : credential;
+    }
+
+    /** A node of an earlier version would accept the verifier itself as the password. */
+    private void requireLevelForKey(@Nullable String key) throws PeerRejectedException {
+        if (key != null && KeyVerifier.of(key).isPresent()) {
+            requireLevel(FeatureLevel.KEY_VERIFIERS, "a key in the form of a verifier requires");
+        }
     }
 
     private void requireLevel() throws PeerRejectedException {

@@ -13,11 +13,13 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.credential.ImplicitAccess;
+import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileId;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,6 +185,11 @@ public final class ClusterCredentials implements Credentials {
     /** Takes the initial credentials as those of a new cluster, which has no implicit access. */
     synchronized void beginWithNamedAccess() {
         apply(ImplicitAccess.markNamed(book.text()));
+    }
+
+    /** Replaces the keys that never sign with verifiers in the text that a new leader is about to replicate. */
+    synchronized void hashKeys() {
+        apply(changedAll(StoredKeys.batchOfVerifiers(new SecureRandom())));
     }
 
     /** Returns the rules for access without a role, or empty if the stored roles name all access. */

@@ -68,6 +68,9 @@ public final class LeaderInitializer implements NodeService {
             credentials.beginWithNamedAccess();
         }
         if (importUsers(level) || isFirst) {
+            if (level >= FeatureLevel.KEY_VERIFIERS) {
+                credentials.hashKeys();
+            }
             BackgroundTasks.logFailure(
                     files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
                     "writing the credentials to the replicated files");

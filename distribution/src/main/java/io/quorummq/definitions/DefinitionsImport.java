@@ -44,6 +44,7 @@ public final class DefinitionsImport {
             boolean deletes,
             boolean grantsAdmin,
             List<String> defaultRoles,
+            KeyImportOptions keys,
             Consumer<String> warnings) {}
 
     private DefinitionsImport(CmqClient client, Options options, @Nullable UserAccess users) {

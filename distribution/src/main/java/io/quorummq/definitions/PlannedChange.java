@@ -29,6 +29,8 @@ public record PlannedChange(ImportPhase turn, String text, Runnable make) {
         DELETED_QUEUES,
         DELETED_TOPICS,
         DELETED_TENANTS,
-        RIGHTS
+        RIGHTS,
+        /** Comes last, because the caller cannot log in with its previous key afterward. */
+        OWN_KEY
     }
 }

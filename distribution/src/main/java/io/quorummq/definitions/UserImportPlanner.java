@@ -5,14 +5,14 @@ import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.NewKeys;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the users of a tenant in a definitions file and plans the changes that create, update or delete them. An update
- * never invalidates a key that is currently valid.
+ * Validates the users of a tenant in a definitions file and plans the changes that create, update or delete them.
  */
 record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, DefinitionsImport.Options options) {
 
@@ -32,13 +32,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
             set(user, "near=" + user.text("near"), new CredentialChange(null, false, null, user.text("near")));
         }
         if (user.has("secretKey") && !users.registry().hasKey(found, wanted.secretKey())) {
-            if (found.hasOlderKey()) {
-                throw CredentialException.twoKeys(user.name());
-            }
-            set(
-                    user,
-                    "secretKey (the previous key stays valid)",
-                    new CredentialChange(null, false, wanted.secretKey()));
+            setKey(user, wanted, found);
         }
         var roles = User.of(wanted).roles();
         if (user.has("roles") && !roles.equals(found.roles()) && !withholdsRoles(wanted, found)) {
@@ -50,6 +44,28 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
                         "these roles would lock you out; import them with another administrator's credential");
             }
             set(user, "roles=" + roles, new CredentialChange(roles, false, null));
+        }
+    }
+
+    /** A file whose older key is the user's present one describes an overlap. */
+    private void setKey(Definition user, Credential wanted, User found) {
+        requireLength(wanted.secretKey());
+        var older = wanted.olderKey();
+        var overlaps = options.keys().overlaps() || (older != null && users.registry().hasKey(found, older));
+        if (overlaps && found.hasOlderKey()) {
+            throw CredentialException.twoKeys(user.name());
+        }
+        var change = new CredentialChange(null, false, wanted.secretKey()).withOverlap(overlaps);
+        plan.add(
+                user.name().equals(options.caller()) ? ImportPhase.OWN_KEY : ImportPhase.RIGHTS,
+                "set " + user + " secretKey (the previous key " + (overlaps ? "stays valid)" : "stops working)"),
+                () -> users.registry().change(user.name(), change));
+    }
+
+    private void requireLength(String key) {
+        if (NewKeys.isShort(key) && (!options.keys().allowsShortKeys() || users.registry().isRemote())) {
+            throw new CredentialException("a key has fewer than " + NewKeys.CHARACTERS_MIN
+                    + " characters: replace it, or keep it with --allow-short-keys and an instance directory");
         }
     }
 
@@ -83,6 +99,7 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
                             + " all such users with --default-role, such as " + Credential.FULL_ACCESS);
         }
         AddressRole.requireValid(wanted.roles());
+        wanted.keys().forEach(this::requireLength);
         var older = wanted.olderKey();
         var first = new Credential(
                 user.name(),

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -89,7 +90,10 @@ final class DefinitionsExportImportTest {
             assertThat(to.out("subscription show eu/news.été all")).contains("com.acme.news");
             assertThat(to.out("queue show com.acme.news")).containsPattern("visibilityTimeout +9");
             assertThat(to.out("credential list --keys"))
-                    .contains("till keyOfTheTillUser2 roles=shop older-key=keyOfTheTillUser1");
+                    .containsPattern("till SCRAM\\S+ roles=shop older-key=SCRAM");
+            for (var key : List.of("keyOfTheTillUser1", "keyOfTheTillUser2")) {
+                new JmsConnectionFactory("amqp://127.0.0.1:" + second.port(Port.AMQP)).createContext("till", key).close();
+            }
             importing(to, "'users':[{'secretId':'till','roles':['audit']}]").out("definitions import -");
             assertThat(to.out("credential list")).contains("till roles=audit");
         }
@@ -126,7 +130,7 @@ final class DefinitionsExportImportTest {
         subscription create news fruit orders filterTag=apple filterTag=pear
         subscription create routed all orders bindingKey=eu.#
         credential add till --secret-key=keyOfTheTillUser1 --role shop
-        credential set till --secret-key=keyOfTheTillUser2
+        credential set till --secret-key=keyOfTheTillUser2 --overlap
         """.lines().forEach(shell::out);
         try (var jms = shell.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
             for (var queue : List.of("com.acme.grün", "ORDERS", "news", "latest?last-value-key=k")) {

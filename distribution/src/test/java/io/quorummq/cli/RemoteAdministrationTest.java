@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.definitions.DefinitionsExporter;
 import io.quorummq.queues.TestNode;
 import jakarta.jms.JMSContext;
@@ -68,16 +69,17 @@ final class RemoteAdministrationTest {
     @Test
     void credentialCommandsPrintTheSameAsWithAnInstanceDirectory() {
         shell.out("credential add o.p@x --secret-key=keyOfTheTestUser --role shop --near orders", url);
-        shell.out("credential set o.p@x --secret-key=secondKeyOfTheUser --role=", url);
+        shell.out("credential set o.p@x --secret-key=secondKeyOfTheUser --overlap --role=", url);
         assertThat(shell.out("credential list --keys"))
-                .contains("o.p@x secondKeyOfTheUser roles= near=orders older-key=keyOfTheTestUser");
+                .containsPattern("o.p@x SCRAM\\S+ roles= near=orders older-key=SCRAM");
         assertThat(shell.out("credential list", url).lines())
                 .containsExactlyInAnyOrderElementsOf(
                         shell.out("credential list").lines().toList());
         assertThat(shell.rows("credential list", url))
                 .containsExactlyInAnyOrderElementsOf(shell.rows("credential list"));
         shell.out("credential set o.p@x --near= --remove-older-key", url);
-        assertThat(shell.out("credential list --keys")).containsPattern("(?m)^o.p@x secondKeyOfTheUser roles=$");
+        assertThat(shell.out("credential list --keys")).containsPattern("(?m)^o.p@x SCRAM\\S+ roles=$");
+        assertThat(isKeyOf("o.p@x", "secondKeyOfTheUser")).isTrue();
 
         assertThat(shell.runExpecting(2, "credential list --keys", url).err()).contains("does not disclose keys");
         assertThat(shell.runExpecting(2, "credential add o.p@x --role shop", url)
@@ -85,6 +87,11 @@ final class RemoteAdministrationTest {
                 .contains("already in use");
         shell.out("credential remove o.p@x", url);
         assertThat(shell.runExpecting(2, "credential remove o.p@x", url).err()).contains("does not exist");
+    }
+
+    private boolean isKeyOf(String user, String key) {
+        return shell.rows("credential list --keys").stream()
+                .anyMatch(row -> row.text("secretId").equals(user) && StoredKeys.matches(row.text("secretKey"), key));
     }
 
     @Test
@@ -126,7 +133,8 @@ final class RemoteAdministrationTest {
         assertThat(importing(TENANTS)).doesNotContain("keyOfTheTillUser");
         assertThat(importing(TENANTS)).isEqualTo("nothing to change");
         assertThat(shell.out("tenant show acme")).containsPattern("maxQps +1\\b");
-        assertThat(shell.out("credential list --keys")).contains("till keyOfTheTillUser roles=shop tenant=acme");
+        assertThat(shell.out("credential list --keys")).containsPattern("till \\S+ roles=shop tenant=acme");
+        assertThat(isKeyOf("till", "keyOfTheTillUser")).isTrue();
         var exported = shell.out("definitions export --all-tenants", url);
         assertThat(exported)
                 .isEqualTo(shell.out("definitions export --all-tenants"))

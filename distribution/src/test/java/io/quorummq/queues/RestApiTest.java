@@ -164,11 +164,11 @@ final class RestApiTest {
                     .isEqualTo(403);
         }
 
-        call("PATCH /users/app", "{'secretKey': 'secondKeyOfTheUser'}");
-        call("PATCH /users/app", "{'secretKey': 'secondKeyOfTheUser'}");
+        call("PATCH /users/app", "{'secretKey': 'secondKeyOfTheUser', 'overlap': true}");
+        call("PATCH /users/app", "{'secretKey': 'secondKeyOfTheUser', 'overlap': true}");
         assertThat(call("GET /users/app"))
                 .isEqualTo(Map.of("name", "app", "tenant", "first", "roles", List.of("quorummq-admin"), "keys", 2));
-        assertThat(problem("PATCH /users/app", "{'secretKey': 'thirdKeyOfTheUser'}"))
+        assertThat(problem("PATCH /users/app", "{'secretKey': 'thirdKeyOfTheUser', 'overlap': true}"))
                 .contains("conflict", "two keys");
         call("PATCH /users/app", "{'removeOlderKey': true}");
         assertThat(send(user, "GET /queues/own", new byte[0]).statusCode()).isEqualTo(401);

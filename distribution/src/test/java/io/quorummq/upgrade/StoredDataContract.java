@@ -245,10 +245,10 @@ abstract class StoredDataContract {
         var session = cluster.session();
         // The command is rejected until the leader has polled the feature levels of all nodes.
         await().atMost(WAIT)
-                .until(() -> session.perform("quorummq credential set AKIDstored --secret-key=another")
+                .until(() -> session.perform("quorummq credential set AKIDstored --secret-key=anotherKeyOfTheStored --overlap")
                         .equals("0"));
 
-        for (var key : List.of("another", "secretKeyOfTheStored")) {
+        for (var key : List.of("anotherKeyOfTheStored", "secretKeyOfTheStored")) {
             try (var cmq = cluster.cmq(new Credential("AKIDstored", key))) {
                 // The node that serves this request may learn of the new key slightly later than the node that received
                 // the change.

@@ -2,6 +2,8 @@
 package io.quorummq.upgrade;
 
 import static io.quorummq.upgrade.StoredCluster.LOGIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.credential.Credential;
 import java.nio.file.Files;
@@ -26,6 +28,11 @@ final class StoredUsersTest {
     void upgradeKeepsTheAccessOfEveryUserAndAddsNone() throws Exception {
         try (var cluster = StoredCluster.withStoredClock(RELEASE, "no-settings", directory)) {
             cluster.awaitCurrentLevel();
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(cluster.homes().get(0).credentials())
+                            .content()
+                            .contains("AKIDreader keyOfTheCustomReader", "\nshort-key SCRAM-SHA-256$")
+                            .doesNotContain("keyOfTheAdministrator", "olderKeyOfTheRotatedUser", "passwordOfTheImported"));
             // The migration runs once, so its result has to be stored.
             cluster.restartAfter(Duration.ZERO);
 

@@ -47,12 +47,14 @@ public interface Administration {
     /**
      * A change of a user. Null leaves a property unchanged.
      *
+     * @param overlaps whether the previous key stays valid beside the new one
      * @param near empty for the home shard of the user's tenant
      */
     record UserChange(
             @Nullable List<String> roles,
             boolean isOlderKeyRemoved,
             @Nullable String newKey,
+            boolean overlaps,
             @Nullable String near,
             boolean isConfirmed) {}
 

@@ -9,6 +9,7 @@ import static io.quorummq.rest.api.Field.texts;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.NewKeys;
 import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.tenant.TenantName;
 import jakarta.ws.rs.DELETE;
@@ -75,7 +76,7 @@ public final class UserResource {
         return call.administer(access -> {
             var roles = roles(call);
             var given = call.optional(KEY.name());
-            var key = given.orElseGet(() -> Credential.generate(random).secretKey());
+            var key = given.map(chosen -> NewKeys.checked(call.required("user"), chosen)).orElseGet(() -> Credential.generate(random).secretKey());
             var user = new Credential(call.required("user"), key)
                     .withRoles(Objects.requireNonNullElse(roles, List.of()))
                     .withTenant(call.optional("tenant").orElse(TenantName.DEFAULT.value()))
@@ -110,7 +111,7 @@ public final class UserResource {
     @PATCH
     @Path(ONE)
     public CompletionStage<Response> updateUser(ContainerRequestContext context) {
-        var members = Schema.of(ROLES, NEAR, KEY, flag("removeOlderKey"), flag("confirm"));
+        var members = Schema.of(ROLES, NEAR, KEY, flag("overlap"), flag("removeOlderKey"), flag("confirm"));
         var call = RestCall.ofCluster(context, Schema.NONE, members, USER);
         return call.administer(access -> existing(call, access)
                 .thenCompose(user -> {
@@ -152,7 +153,11 @@ public final class UserResource {
     private static Administration.UserChange difference(RestCall call, Credential user) {
         var isOlderKeyRemoved = Boolean.TRUE.equals(call.members().get("removeOlderKey"));
         var kept = isOlderKeyRemoved ? user.withoutOlderKey() : user;
-        var key = call.optional(KEY.name()).filter(given -> !hasKey(kept, given));
+        var overlaps = Boolean.TRUE.equals(call.members().get("overlap"));
+        var dropsAKey = !overlaps && kept.olderKey() != null;
+        var key = call.optional(KEY.name())
+                .map(given -> NewKeys.isShort(given) && hasKey(user, given) ? given : NewKeys.checked(user.secretId(), given))
+                .filter(given -> dropsAKey || !hasKey(kept, given));
         var unused = key.map(user.withoutOlderKey()::withKey); // Validates the key.
         var roles = roles(call);
         var near = near(call);
@@ -160,6 +165,7 @@ public final class UserResource {
                 roles == null || Set.copyOf(roles).equals(user.roles()) ? null : roles,
                 isOlderKeyRemoved,
                 key.orElse(null),
+                overlaps,
                 user.near().orElse("").equals(near) ? null : near,
                 Boolean.TRUE.equals(call.members().get("confirm")));
     }

@@ -3,6 +3,7 @@ package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.NewKeys;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class InitialCredentialProvider {
             throw new ConfigurationException((id.isEmpty() ? KEY : ID) + " is set in the environment, but "
                     + (id.isEmpty() ? ID : KEY) + " is not: set both or neither");
         }
-        return administrator(new Credential(id, key));
+        return administrator(new Credential(id, NewKeys.checked(id, key)));
     }
 
     private static Credential administrator(Credential credential) {

@@ -61,7 +61,11 @@ record RestAdministration(
     public CompletionStage<?> changeUser(String name, UserChange change, String by) {
         var update = new CredentialChange(
                 change.roles(), change.isOlderKeyRemoved(), change.newKey(), change.near(), change.isConfirmed());
-        return send(update.call(name).by(by));
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+        for (var call : update.withOverlap(change.overlaps()).calls(name)) {
+            done = done.thenCompose(previous -> send(call.by(by)));
+        }
+        return done;
     }
 
     @Override

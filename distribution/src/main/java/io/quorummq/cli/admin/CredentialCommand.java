@@ -8,6 +8,7 @@ import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.NewKeys;
 import io.quorummq.definitions.User;
 import io.quorummq.definitions.UserRegistry;
 import java.io.IOException;
@@ -76,7 +77,7 @@ public final class CredentialCommand implements Runnable {
                             arity = "0..1",
                             interactive = true,
                             paramLabel = "SECRET_KEY",
-                            description = "Secret key; generated if omitted, and prompted for if the option has no"
+                            description = "Secret key of at least 16 characters; generated if omitted, and prompted for if the option has no"
                                     + " value")
                     @Nullable
                     String secretKey,
@@ -100,6 +101,7 @@ public final class CredentialCommand implements Runnable {
         if (roles == null) {
             throw CredentialException.noGrant(added.secretId());
         }
+        NewKeys.checked(added.secretId(), added.secretKey());
         added = added.withRoles(roles);
         users(cluster).add(added);
         if (isJson) {
@@ -152,8 +154,8 @@ public final class CredentialCommand implements Runnable {
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description = "Change the roles, the key or the shard of a credential. After a new key is set, the"
-                    + " previous key stays valid until it is removed. --role, --send and --consume together replace"
+            description = "Change the roles, the key or the shard of a credential. A new key replaces the"
+                    + " previous one, whose connections are closed. --role, --send and --consume together replace"
                     + " all current roles, and --role= removes them.")
     void set(
             @Mixin ClusterOptions cluster,
@@ -168,6 +170,8 @@ public final class CredentialCommand implements Runnable {
                                     "Move the credential even if it leaves prepared transactions or MQTT sessions behind")
                     boolean isConfirmed,
             @ArgGroup @Nullable NewKey newKey,
+            @Option(names = "--overlap", description = "Keep the previous key valid beside the new one, until --remove-older-key")
+                    boolean overlaps,
             @Option(
                             names = "--remove-older-key",
                             description = "Keep only the newest existing key; connections that use the older"
@@ -179,8 +183,11 @@ public final class CredentialCommand implements Runnable {
                     spec.commandLine(),
                     "nothing to change: specify --send, --consume, --role, --near, --new-key, --secret-key or --remove-older-key");
         }
-        var key = newKey == null ? null : newKey.key(random);
-        users(cluster).change(secretId, new CredentialChange(roles, isOlderKeyDropped, key, near, isConfirmed));
+        if (overlaps && newKey == null) {
+            throw new ParameterException(spec.commandLine(), "--overlap requires --new-key or --secret-key");
+        }
+        var key = newKey == null ? null : NewKeys.checked(secretId, newKey.key(random));
+        users(cluster).change(secretId, new CredentialChange(roles, isOlderKeyDropped, key, near, isConfirmed).withOverlap(overlaps));
         out().println("Changed " + secretId);
         if (newKey != null && newKey.isGenerated) {
             out().println("secretKey  " + key);
@@ -198,7 +205,7 @@ public final class CredentialCommand implements Runnable {
                 arity = "0..1",
                 interactive = true,
                 paramLabel = "SECRET_KEY",
-                description = "New secret key; prompted for if the option has no value")
+                description = "New secret key of at least 16 characters; prompted for if the option has no value")
         private @Nullable String given;
 
         private String key(SecureRandom random) {

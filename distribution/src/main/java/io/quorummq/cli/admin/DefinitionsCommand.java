@@ -18,6 +18,7 @@ import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.definitions.DefinitionsExporter;
 import io.quorummq.definitions.DefinitionsFile;
 import io.quorummq.definitions.DefinitionsImport;
+import io.quorummq.definitions.KeyImportOptions;
 import io.quorummq.definitions.PlannedChange;
 import io.quorummq.definitions.User;
 import io.quorummq.definitions.UserRegistry;
@@ -162,6 +163,7 @@ public final class DefinitionsCommand implements Runnable {
                             description = "Role of the new users for which the file names no roles")
                     @Nullable
                     String defaultRole,
+            @Mixin KeyImportOptions keys,
             @Option(
                             names = "--yes",
                             description =
@@ -180,6 +182,7 @@ public final class DefinitionsCommand implements Runnable {
                     deletes,
                     grantsAdmin,
                     defaultRole == null ? List.of() : List.of(defaultRole),
+                    keys,
                     warning -> spec.commandLine().getErr().println(Terminal.printable(warning)));
             var changes = DefinitionsImport.plan(client, wanted, options, isWithoutUsers ? null : users(), random);
             if (!isDry) {

@@ -112,7 +112,7 @@ final class LocalUsers {
 
         @Override
         public void change(String secretId, CredentialChange change) {
-            call(change.call(secretId));
+            change.calls(secretId).forEach(this::call);
         }
 
         @Override

@@ -352,7 +352,7 @@ final class ClusterCommandTest {
                 .isZero();
         assertThat(run("credential", "add", "nobody", "--secret-key=keyOfTheTestUser", "--role="))
                 .isZero();
-        assertThat(run("credential", "set", "jms", "--role=ops", "--secret-key=secondKeyOfTheUser"))
+        assertThat(run("credential", "set", "jms", "--role=ops", "--secret-key=secondKeyOfTheUser", "--overlap"))
                 .isZero();
         assertThat(run("credential", "list")).isZero();
         assertThat(run("credential", "list", "--keys")).isZero();
@@ -369,12 +369,12 @@ final class ClusterCommandTest {
 
     @Test
     void rejectsThirdKeyUntilOlderKeyIsRemoved() {
-        assertThat(run("credential", "set", "AKIDseed", "--secret-key=secondKeyOfTheUser"))
+        assertThat(run("credential", "set", "AKIDseed", "--secret-key=secondKeyOfTheUser", "--overlap"))
                 .isZero();
-        assertThat(run("credential", "set", "AKIDseed", "--new-key")).isEqualTo(2);
+        assertThat(run("credential", "set", "AKIDseed", "--new-key", "--overlap")).isEqualTo(2);
         assertThat(err.toString()).contains("already has two keys");
 
-        assertThat(run("credential", "set", "AKIDseed", "--remove-older-key", "--secret-key=thirdKeyOfTheUser"))
+        assertThat(run("credential", "set", "AKIDseed", "--remove-older-key", "--secret-key=thirdKeyOfTheUser", "--overlap"))
                 .isZero();
 
         assertThat(run("credential", "list", "--keys")).isZero();

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.TrustSettings;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.core.credential.NewKeys;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupSettings;
@@ -26,7 +27,6 @@ import java.util.stream.Stream;
 
 /** Checks the files of a QuorumMQ instance against the hardening checklist. The node need not be running. */
 public final class HardeningCheck {
-    private static final int KEY_CHARACTERS_MIN = 16;
     private static final int NODES_MIN = 3;
     private static final Set<PosixFilePermission> OF_OTHERS = Set.of(
             PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE, PosixFilePermission.OTHERS_EXECUTE);
@@ -124,7 +124,7 @@ public final class HardeningCheck {
     }
 
     private static boolean hasShortKey(Credential credential) {
-        return credential.plaintextKeys().stream().anyMatch(key -> key.length() < KEY_CHARACTERS_MIN);
+        return credential.plaintextKeys().stream().anyMatch(NewKeys::isShort);
     }
 
     private Path authorityKey() {

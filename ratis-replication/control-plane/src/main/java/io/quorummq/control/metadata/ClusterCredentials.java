@@ -13,6 +13,7 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.credential.ImplicitAccess;
+import io.quorummq.core.credential.NewKeys;
 import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.tenant.TenantName;
@@ -173,10 +174,11 @@ public final class ClusterCredentials implements Credentials {
         return book.list();
     }
 
-    /** Throws {@link ConfigurationException} if the initial credentials have a user without a grant. */
-    void requireGrants() {
+    /** Throws {@link ConfigurationException} if the initial credentials have a user without a grant, or a short key. */
+    void requireValidSeed() {
         try {
             book.requireRoles();
+            book.list().forEach(user -> user.keys().forEach(key -> NewKeys.checked(user.secretId(), key)));
         } catch (CredentialException e) {
             throw new ConfigurationException(String.valueOf(e.getMessage()), e);
         }

@@ -58,7 +58,7 @@ public final class LeaderInitializer implements NodeService {
      */
     public void prepare(LeaderFiles files) throws IOException {
         if (isNewCluster(files)) {
-            credentials.requireGrants();
+            credentials.requireValidSeed();
         }
         // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
         // roles, so it starts at the highest level.

@@ -15,16 +15,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param roles the complete new list of roles
  * @param isOlderKeyDropped whether to keep only the newest key; this is applied before a new key is added
- * @param newKey a key to add; the previous key stays valid
+ * @param newKey a key to add
  * @param near the name whose shard is to serve the credential, or an empty string for its tenant's home shard
  * @param isConfirmed whether the credential moves even if it leaves transactions or MQTT sessions behind
+ * @param replacesKeys whether the new key becomes the only one; otherwise the previous key stays valid
  */
 public record CredentialChange(
         @Nullable List<String> roles,
         boolean isOlderKeyDropped,
         @Nullable String newKey,
         @Nullable String near,
-        boolean isConfirmed) {
+        boolean isConfirmed,
+        boolean replacesKeys) {
+    /** Creates an update that only adds its key. */
+    public CredentialChange(
+            @Nullable List<String> roles,
+            boolean isOlderKeyDropped,
+            @Nullable String newKey,
+            @Nullable String near,
+            boolean isConfirmed) {
+        this(roles, isOlderKeyDropped, newKey, near, isConfirmed, false);
+    }
+
     /** Creates an update that is rejected if it would leave state behind on the credential's shard. */
     public CredentialChange(
             @Nullable List<String> roles, boolean isOlderKeyDropped, @Nullable String newKey, @Nullable String near) {
@@ -59,7 +71,22 @@ public record CredentialChange(
         return roles == null ? null : String.join(",", roles);
     }
 
-    /** Returns the command that applies this update to the given credential. */
+    /** Returns the same update, in which a new key replaces all others unless they are to overlap. */
+    public CredentialChange withOverlap(boolean overlaps) {
+        return overlaps || newKey == null ? this : new CredentialChange(roles, true, newKey, near, isConfirmed, true);
+    }
+
+    /**
+     * Returns the commands that apply this update, in order. A replacement adds the key and then drops the previous one,
+     * which a leader of any version understands.
+     */
+    public List<Call<Empty>> calls(String secretId) {
+        return replacesKeys
+                ? List.of(call(secretId), new CredentialChange(null, true, null).call(secretId))
+                : List.of(call(secretId));
+    }
+
+    /** Returns the first of the {@link #calls}, which is the only one unless the update replaces keys. */
     public Call<Empty> call(String secretId) {
         return Call.of(
                 near == null ? AdminCommands.CREDENTIAL_SET : AdminCommands.CREDENTIAL_SET_NEAR,
@@ -68,7 +95,7 @@ public record CredentialChange(
 
     /** Returns the same update, which moves the credential even if that leaves state behind. */
     public CredentialChange confirmed() {
-        return new CredentialChange(roles, isOlderKeyDropped, newKey, near, true);
+        return new CredentialChange(roles, isOlderKeyDropped, newKey, near, true, replacesKeys);
     }
 
     /**
@@ -84,6 +111,7 @@ public record CredentialChange(
         var after = roles == null ? before : before.withRoles(roles);
         after = near == null ? after : after.withNear(near, tenants);
         after = isOlderKeyDropped ? after.withoutOlderKey() : after;
-        return newKey == null ? after : after.withKey(newKey);
+        after = newKey == null ? after : after.withKey(newKey);
+        return replacesKeys ? after.withoutOlderKey() : after;
     }
 }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.credential.KeyVerifier;
+import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.WarmupLeadership;
@@ -41,7 +43,7 @@ final class ClusterCredentialsTest {
     void open() throws IOException {
         leadership = new WarmupLeadership(directory.resolve("files"), InstantSource.system(), System::nanoTime);
         files = new LeaderFiles(leadership.leadership(), leadership.store());
-        seed("AKIDfirst key roles=quorummq-admin\norders older-password roles=shop\n");
+        seed("AKIDfirst keyOfTheFirstUser roles=quorummq-admin\norders the-older-password roles=shop\n");
     }
 
     private void seed(String text) throws IOException {
@@ -130,11 +132,23 @@ final class ClusterCredentialsTest {
 
         assertThat(credentials.list())
                 .containsExactly(
-                        new Credential("AKIDfirst", "key").withRoles(List.of(Credential.ADMINISTRATOR)),
-                        new Credential("orders", "older-password").withRoles(List.of("shop")),
-                        ADMIN);
+                        new Credential("AKIDfirst", "keyOfTheFirstUser").withRoles(List.of(Credential.ADMINISTRATOR)),
+                        new Credential("orders", verifierOf("orders", "the-older-password")).withRoles(List.of("shop")),
+                        new Credential("admin", verifierOf("admin", "admin")).withRoles(ADMIN.roles()));
         assertThat(new ClusterFiles(leadership::store).text(ClusterFiles.CREDENTIALS))
                 .contains(credentials.text());
+    }
+
+    private String verifierOf(String user, String key) {
+        var salt = StoredKeys.saltOf(credentials.find(user).orElseThrow().keys());
+        return KeyVerifier.derive(key, salt.orElseThrow()).text();
+    }
+
+    @Test
+    void newClusterRejectsAShortKey() throws IOException {
+        seed("AKIDfirst fifteen-letters roles=quorummq-admin\n");
+
+        assertThatThrownBy(this::becomeLeader).hasMessageContaining("secretKey of AKIDfirst is too short");
     }
 
     @Test

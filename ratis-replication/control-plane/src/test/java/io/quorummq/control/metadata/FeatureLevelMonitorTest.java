@@ -191,7 +191,7 @@ final class FeatureLevelMonitorTest {
 
     private LeaderInitializer duties(String label) throws IOException {
         var credentials =
-                Files.writeString(directory.resolve("credential"), "AKIDone key roles=quorummq-admin\n", UTF_8);
+                Files.writeString(directory.resolve("credential"), "AKIDone keyOfTheFirstUser roles=quorummq-admin\n", UTF_8);
         return new LeaderInitializer(
                 label,
                 () -> BEHAVIOUR,

@@ -10,7 +10,8 @@ public final class KeyImportOptions {
 
     @Option(
             names = "--allow-short-keys",
-            description = "Accept keys of fewer than 16 characters, as an export may have; requires an instance directory")
+            description =
+                    "Accept keys of fewer than 16 characters, as an export may have; requires an instance directory")
     private boolean allowsShortKeys;
 
     boolean overlaps() {

@@ -51,7 +51,8 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
     private void setKey(Definition user, Credential wanted, User found) {
         requireLength(wanted.secretKey());
         var older = wanted.olderKey();
-        var overlaps = options.keys().overlaps() || (older != null && users.registry().hasKey(found, older));
+        var overlaps =
+                options.keys().overlaps() || (older != null && users.registry().hasKey(found, older));
         if (overlaps && found.hasOlderKey()) {
             throw CredentialException.twoKeys(user.name());
         }
@@ -63,7 +64,8 @@ record UserImportPlanner(ImportPlan plan, UserAccess users, String tenant, Defin
     }
 
     private void requireLength(String key) {
-        if (NewKeys.isShort(key) && (!options.keys().allowsShortKeys() || users.registry().isRemote())) {
+        if (NewKeys.isShort(key)
+                && (!options.keys().allowsShortKeys() || users.registry().isRemote())) {
             throw new CredentialException("a key has fewer than " + NewKeys.CHARACTERS_MIN
                     + " characters: replace it, or keep it with --allow-short-keys and an instance directory");
         }

@@ -89,10 +89,11 @@ final class DefinitionsExportImportTest {
             assertThat(to.out("subscription show routed all")).contains("eu.#");
             assertThat(to.out("subscription show eu/news.été all")).contains("com.acme.news");
             assertThat(to.out("queue show com.acme.news")).containsPattern("visibilityTimeout +9");
-            assertThat(to.out("credential list --keys"))
-                    .containsPattern("till SCRAM\\S+ roles=shop older-key=SCRAM");
+            assertThat(to.out("credential list --keys")).containsPattern("till SCRAM\\S+ roles=shop older-key=SCRAM");
             for (var key : List.of("keyOfTheTillUser1", "keyOfTheTillUser2")) {
-                new JmsConnectionFactory("amqp://127.0.0.1:" + second.port(Port.AMQP)).createContext("till", key).close();
+                new JmsConnectionFactory("amqp://127.0.0.1:" + second.port(Port.AMQP))
+                        .createContext("till", key)
+                        .close();
             }
             importing(to, "'users':[{'secretId':'till','roles':['audit']}]").out("definitions import -");
             assertThat(to.out("credential list")).contains("till roles=audit");

@@ -152,7 +152,8 @@ final class KeysTest {
         shell.out("credential add AKIDmoved --send=moved --secret-key=" + HashedKey.hashPassword(FIRST, random));
 
         try (var right = CmqClient.forCommands(URI.create(url), new ClientLogin("AKIDmoved", FIRST), node, random);
-                var wrong = CmqClient.forCommands(URI.create(url), new ClientLogin("AKIDmoved", SECOND), node, random)) {
+                var wrong =
+                        CmqClient.forCommands(URI.create(url), new ClientLogin("AKIDmoved", SECOND), node, random)) {
             assertThat(right.sendMessage("moved", "hello", Duration.ZERO)).isCompleted();
             assertThat(wrong.sendMessage("moved", "hello", Duration.ZERO)).isCompletedExceptionally();
         }
@@ -166,7 +167,8 @@ final class KeysTest {
             case COMMAND -> shell.run(command);
             case REST -> shell.run(command + " --endpoint " + url);
             case IMPORT ->
-                shell.withInput("{\"format\":1,\"users\":[{\"secretId\":\"%s\",\"secretKey\":\"%s\"}]}".formatted(user, key))
+                shell.withInput("{\"format\":1,\"users\":[{\"secretId\":\"%s\",\"secretKey\":\"%s\"}]}"
+                                .formatted(user, key))
                         .run("definitions import -" + overlap);
         };
     }

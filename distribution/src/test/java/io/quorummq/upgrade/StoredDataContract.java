@@ -245,7 +245,8 @@ abstract class StoredDataContract {
         var session = cluster.session();
         // The command is rejected until the leader has polled the feature levels of all nodes.
         await().atMost(WAIT)
-                .until(() -> session.perform("quorummq credential set AKIDstored --secret-key=anotherKeyOfTheStored --overlap")
+                .until(() -> session.perform(
+                                "quorummq credential set AKIDstored --secret-key=anotherKeyOfTheStored --overlap")
                         .equals("0"));
 
         for (var key : List.of("anotherKeyOfTheStored", "secretKeyOfTheStored")) {

@@ -39,7 +39,8 @@ final class StoredDefinitionsTest {
         try (var cluster = StoredCluster.empty(RELEASE, saved, directory.resolve("new"))) {
             cluster.awaitCurrentLevel();
             var home = cluster.homes().get(0);
-            var result = InProcessCommand.run(home, "definitions", "import", file.toString(), "--grant-admin", "--allow-short-keys");
+            var result = InProcessCommand.run(
+                    home, "definitions", "import", file.toString(), "--grant-admin", "--allow-short-keys");
             assertThat(result.exitCode()).as(result.output()).isZero();
             cluster.command("definitions", "export", exported.toString(), "--all-tenants", "--secrets");
 

@@ -32,7 +32,8 @@ final class StoredUsersTest {
                     .untilAsserted(() -> assertThat(cluster.homes().get(0).credentials())
                             .content()
                             .contains("AKIDreader keyOfTheCustomReader", "\nshort-key SCRAM-SHA-256$")
-                            .doesNotContain("keyOfTheAdministrator", "olderKeyOfTheRotatedUser", "passwordOfTheImported"));
+                            .doesNotContain(
+                                    "keyOfTheAdministrator", "olderKeyOfTheRotatedUser", "passwordOfTheImported"));
             // The migration runs once, so its result has to be stored.
             cluster.restartAfter(Duration.ZERO);
 

@@ -76,7 +76,8 @@ public final class UserResource {
         return call.administer(access -> {
             var roles = roles(call);
             var given = call.optional(KEY.name());
-            var key = given.map(chosen -> NewKeys.checked(call.required("user"), chosen)).orElseGet(() -> Credential.generate(random).secretKey());
+            var key = given.map(chosen -> NewKeys.checked(call.required("user"), chosen))
+                    .orElseGet(() -> Credential.generate(random).secretKey());
             var user = new Credential(call.required("user"), key)
                     .withRoles(Objects.requireNonNullElse(roles, List.of()))
                     .withTenant(call.optional("tenant").orElse(TenantName.DEFAULT.value()))
@@ -156,7 +157,8 @@ public final class UserResource {
         var overlaps = Boolean.TRUE.equals(call.members().get("overlap"));
         var dropsAKey = !overlaps && kept.olderKey() != null;
         var key = call.optional(KEY.name())
-                .map(given -> NewKeys.isShort(given) && hasKey(user, given) ? given : NewKeys.checked(user.secretId(), given))
+                .map(given ->
+                        NewKeys.isShort(given) && hasKey(user, given) ? given : NewKeys.checked(user.secretId(), given))
                 .filter(given -> dropsAKey || !hasKey(kept, given));
         var unused = key.map(user.withoutOlderKey()::withKey); // Validates the key.
         var roles = roles(call);

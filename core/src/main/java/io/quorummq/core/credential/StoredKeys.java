@@ -59,8 +59,9 @@ public final class StoredKeys {
     /** Returns a change that applies {@link #withVerifiers} to a limited number of credentials. */
     public static UnaryOperator<Credential> batchOfVerifiers(SecureRandom random) {
         var left = new AtomicInteger(BATCH_CREDENTIALS_MAX);
-        return credential ->
-                needVerifiers(credential) && left.getAndDecrement() > 0 ? withVerifiers(credential, random) : credential;
+        return credential -> needVerifiers(credential) && left.getAndDecrement() > 0
+                ? withVerifiers(credential, random)
+                : credential;
     }
 
     /** Returns the credential with verifiers in place of the keys that {@linkplain #needVerifiers need them}. */

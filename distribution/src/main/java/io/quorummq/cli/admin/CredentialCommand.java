@@ -77,8 +77,9 @@ public final class CredentialCommand implements Runnable {
                             arity = "0..1",
                             interactive = true,
                             paramLabel = "SECRET_KEY",
-                            description = "Secret key of at least 16 characters; generated if omitted, and prompted for if the option has no"
-                                    + " value")
+                            description =
+                                    "Secret key of at least 16 characters; generated if omitted, and prompted for if the option has no"
+                                            + " value")
                     @Nullable
                     String secretKey,
             @Mixin RoleOptions access,
@@ -118,7 +119,11 @@ public final class CredentialCommand implements Runnable {
             description = "List the IDs and roles of all credentials. Keys are printed only with --keys.")
     void list(
             @Mixin ClusterOptions cluster,
-            @Option(names = "--keys", description = "Also print the stored keys, which are verifiers unless the ID begins with AKID") boolean isWithKeys,
+            @Option(
+                            names = "--keys",
+                            description =
+                                    "Also print the stored keys, which are verifiers unless the ID begins with AKID")
+                    boolean isWithKeys,
             @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
         var users = users(cluster);
@@ -170,7 +175,9 @@ public final class CredentialCommand implements Runnable {
                                     "Move the credential even if it leaves prepared transactions or MQTT sessions behind")
                     boolean isConfirmed,
             @ArgGroup @Nullable NewKey newKey,
-            @Option(names = "--overlap", description = "Keep the previous key valid beside the new one, until --remove-older-key")
+            @Option(
+                            names = "--overlap",
+                            description = "Keep the previous key valid beside the new one, until --remove-older-key")
                     boolean overlaps,
             @Option(
                             names = "--remove-older-key",
@@ -187,7 +194,10 @@ public final class CredentialCommand implements Runnable {
             throw new ParameterException(spec.commandLine(), "--overlap requires --new-key or --secret-key");
         }
         var key = newKey == null ? null : NewKeys.checked(secretId, newKey.key(random));
-        users(cluster).change(secretId, new CredentialChange(roles, isOlderKeyDropped, key, near, isConfirmed).withOverlap(overlaps));
+        users(cluster)
+                .change(
+                        secretId,
+                        new CredentialChange(roles, isOlderKeyDropped, key, near, isConfirmed).withOverlap(overlaps));
         out().println("Changed " + secretId);
         if (newKey != null && newKey.isGenerated) {
             out().println("secretKey  " + key);

@@ -86,7 +86,8 @@ record RemoteUsers(RestClient rest) implements UserRegistry {
         var members = new HashMap<String, @Nullable Object>(
                 Map.of("removeOlderKey", change.isOlderKeyDropped(), "confirm", change.isConfirmed()));
         Optional.ofNullable(change.roles()).ifPresent(roles -> members.put("roles", roles));
-        Optional.ofNullable(change.newKey()).ifPresent(key -> members.putAll(Map.of("secretKey", key, "overlap", !change.replacesKeys())));
+        Optional.ofNullable(change.newKey())
+                .ifPresent(key -> members.putAll(Map.of("secretKey", key, "overlap", !change.replacesKeys())));
         Optional.ofNullable(change.near()).ifPresent(near -> members.put("near", near.isEmpty() ? null : near));
         write("PATCH", secretId, members);
     }

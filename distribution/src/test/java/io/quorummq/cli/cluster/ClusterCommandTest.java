@@ -371,10 +371,17 @@ final class ClusterCommandTest {
     void rejectsThirdKeyUntilOlderKeyIsRemoved() {
         assertThat(run("credential", "set", "AKIDseed", "--secret-key=secondKeyOfTheUser", "--overlap"))
                 .isZero();
-        assertThat(run("credential", "set", "AKIDseed", "--new-key", "--overlap")).isEqualTo(2);
+        assertThat(run("credential", "set", "AKIDseed", "--new-key", "--overlap"))
+                .isEqualTo(2);
         assertThat(err.toString()).contains("already has two keys");
 
-        assertThat(run("credential", "set", "AKIDseed", "--remove-older-key", "--secret-key=thirdKeyOfTheUser", "--overlap"))
+        assertThat(run(
+                        "credential",
+                        "set",
+                        "AKIDseed",
+                        "--remove-older-key",
+                        "--secret-key=thirdKeyOfTheUser",
+                        "--overlap"))
                 .isZero();
 
         assertThat(run("credential", "list", "--keys")).isZero();

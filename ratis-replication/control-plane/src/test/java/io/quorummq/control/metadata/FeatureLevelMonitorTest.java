@@ -190,8 +190,8 @@ final class FeatureLevelMonitorTest {
     }
 
     private LeaderInitializer duties(String label) throws IOException {
-        var credentials =
-                Files.writeString(directory.resolve("credential"), "AKIDone keyOfTheFirstUser roles=quorummq-admin\n", UTF_8);
+        var credentials = Files.writeString(
+                directory.resolve("credential"), "AKIDone keyOfTheFirstUser roles=quorummq-admin\n", UTF_8);
         return new LeaderInitializer(
                 label,
                 () -> BEHAVIOUR,

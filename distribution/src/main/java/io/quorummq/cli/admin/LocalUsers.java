@@ -9,7 +9,6 @@ import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterException;
 import io.quorummq.control.protocol.CredentialChange;
-import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
@@ -30,14 +29,12 @@ final class LocalUsers {
 
     /**
      * Returns the implementation that suits the instance. The credential file only seeds a new cluster, so changing it
-     * after the first start would have no effect.
+     * after the first start would have no effect. A directory without that file, like that of the Helm chart's
+     * controller, can only be a client of a cluster.
      */
     static UserRegistry of(InstanceDirectory home, ClusterConnector connector) {
-        if (!Files.exists(home.credentials())) {
-            throw new ConfigurationException("no instance directory at " + home.directory()
-                    + ": specify one with --home or QUORUMMQ_HOME, or create one with 'quorummq create'");
-        }
-        return new IdentityFiles(home.data()).identity().isPresent()
+        return !Files.exists(home.credentials())
+                        || new IdentityFiles(home.data()).identity().isPresent()
                 ? new InCluster(home, connector)
                 : new InFile(home, CredentialFile.open(home.credentials(), System::nanoTime));
     }

@@ -66,6 +66,27 @@ final class OlderOpenWireClientTest {
         }
     }
 
+    @Test
+    void subscriptionWithoutClientIdBelongsToTheFirstClientThatResumesIt() throws Exception {
+        try (var core = NODE.core();
+                var first = connect("older-claimant");
+                var second = connect("older-latecomer")) {
+            var session = core.createSession();
+            session.createSharedDurableConsumer(session.createTopic("older-rates"), "older-shared")
+                    .close();
+            subscribe(first, "older-rates", "older-shared").close();
+            subscribe(second, "older-rates", "older-shared").close();
+
+            publish(first, "older-rates", "rate");
+
+            for (var client : new Connection[] {second, first}) {
+                try (var subscriber = subscribe(client, "older-rates", "older-shared")) {
+                    assertThat(next(subscriber)).isEqualTo("rate");
+                }
+            }
+        }
+    }
+
     private static Connection connect(String clientId) throws JMSException {
         var login = SharedOpenWireNode.CREDENTIAL;
         var connection = ClassicClient.at("tcp://127.0.0.1:" + NODE.port() + "?wireFormat.version=9")

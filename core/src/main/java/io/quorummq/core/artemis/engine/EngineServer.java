@@ -46,6 +46,7 @@ import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.OpenWireCallerTracker;
+import io.quorummq.core.artemis.security.SubscriptionClaims;
 import io.quorummq.core.artemis.security.xa.SessionResourceManager;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
@@ -146,7 +147,8 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
             SendLimits sendLimits,
             long unpagedIdleMessages) {
         super(configuration, security, context, sendLimits);
-        this.openWireClients = new OpenWireCallerTracker(this, security);
+        this.openWireClients = new OpenWireCallerTracker(
+                this, security, new SubscriptionClaims(this, context.level(), context.unreadableItems()));
         this.owners = new XaOwnerRegistry(
                 security,
                 configuration.artemis().getManagementAddress(),

@@ -36,9 +36,9 @@ public final class OpenWireCallerTracker {
     private final OpenWireConsumerClientIds consumerIds;
     private final OpenWireReplyAdvisories advisories;
 
-    public OpenWireCallerTracker(ActiveMQServer server, CredentialSecurityManager security) {
+    public OpenWireCallerTracker(ActiveMQServer server, CredentialSecurityManager security, SubscriptionClaims claims) {
         this.security = security;
-        this.consumerIds = new OpenWireConsumerClientIds(server, security);
+        this.consumerIds = new OpenWireConsumerClientIds(server, security, claims);
         this.advisories = new OpenWireReplyAdvisories(server, security);
     }
 

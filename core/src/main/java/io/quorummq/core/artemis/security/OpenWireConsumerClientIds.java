@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Gives an OpenWire consumer the client ID of its connection. Artemis names durable subscriptions and implements
  * no-local with the ID in the consumer's own command, which has no such field before version 10 of the protocol.
  */
-record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManager security) {
+record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManager security, SubscriptionClaims claims) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenWireConsumerClientIds.class);
     private static final WildcardConfiguration WILDCARDS = new WildcardConfiguration().setAnyWords('>');
 
@@ -46,19 +47,29 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
         var topics =
                 (String) destination.getClass().getMethod("getPhysicalName").invoke(destination);
         var setter = kind.getMethod("setClientId", String.class);
-        var asSent = security.tenantOf(
-                        CredentialSecurityManager.userOf(connection).orElse(null))
-                .nameOf(id);
+        var tenant =
+                security.tenantOf(CredentialSecurityManager.userOf(connection).orElse(null));
+        var asSent = tenant.nameOf(id);
         if (kind.getMethod("getSubscriptionName").invoke(consumer) instanceof String name) {
             if (kind.getMethod("getClientId").invoke(consumer) == null
                     && (exists(connection, escape(asSent) + "." + escape(name), topics)
                             // Earlier releases stored the subscription under its name alone, and it may hold messages.
-                            || !exists(connection, escape(name), topics))) {
+                            || !exists(connection, escape(name), topics)
+                            || !claim(tenant, name, asSent))) {
                 setter.invoke(consumer, asSent);
             }
         } else if (!topics.startsWith(OpenWire.ADVISORY_PREFIX)) {
             // Advisories carry the connection ID instead.
             setter.invoke(consumer, asSent);
+        }
+    }
+
+    private boolean claim(TenantName tenant, String subscription, String clientId) throws ActiveMQException {
+        try {
+            return claims.claim(tenant, subscription, clientId);
+        } catch (Exception e) {
+            throw new ActiveMQException(
+                    "failed to store the client ID of subscription " + subscription, e, ActiveMQExceptionType.IO_ERROR);
         }
     }
 

@@ -3,10 +3,13 @@ package io.quorummq.core.artemis.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -33,7 +36,8 @@ public final class OpenWireConsumerClientIdsTest {
                     : deliver.get();
             var command = new ConsumerInfo();
 
-            var mayRun = new OpenWireConsumerClientIds(server, CredentialSecurityManager.of(server))
+            var claims = new SubscriptionClaims(server, FeatureLevel.LATEST, new UnreadableItems(InstantSource.system()));
+            var mayRun = new OpenWireConsumerClientIds(server, CredentialSecurityManager.of(server), claims)
                     .complete(command, client);
 
             assertThat(mayRun).isTrue();

@@ -34,7 +34,7 @@
 
     <acceptors>
       <!-- Core (Artemis JMS clients) and AMQP on one port. Enable TLS here if other machines can reach this port.
-           To serve other clients too, add STOMP, MQTT or OPENWIRE to protocols. stompPrefixes enables /queue/ and /topic/ for STOMP. -->
+           To serve other clients too, add STOMP, MQTT or OPENWIRE to protocols. -->
       <acceptor name="core">tcp://${quorummq.host:127.0.0.1}:${quorummq.core.port:61616}?protocols=CORE,AMQP;stompPrefixes=true;useEpoll=true;tcpSendBufferSize=1048576;tcpReceiveBufferSize=1048576;connectionsAllowed=10000;amqpCredits=1000;amqpLowCredits=300;amqpMinLargeMessageSize=102400</acceptor>
       <acceptor name="amqp">tcp://${quorummq.host:127.0.0.1}:${quorummq.amqp.port:5672}?protocols=AMQP;useEpoll=true;tcpSendBufferSize=1048576;tcpReceiveBufferSize=1048576;connectionsAllowed=10000;amqpCredits=1000;amqpLowCredits=300;amqpMinLargeMessageSize=102400</acceptor>
     </acceptors>

@@ -35,7 +35,7 @@ final class StompTest {
     private final String queue = "destination:/queue/" + name;
     private final String topic = "destination:/topic/" + name;
 
-    /** Starts the node. The AMQP port represents an existing configuration, which has no prefixes. */
+    /** Starts the node. The AMQP port represents an acceptor without {@code stompPrefixes}. */
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         shared = new SharedTenantNode(directory, xml -> xml.replace("protocols=AMQP;", "protocols=AMQP,STOMP;"));
@@ -288,7 +288,36 @@ final class StompTest {
     }
 
     @Test
-    void prefixesApplyOnlyToStompOnAnAcceptorThatEnablesThem() throws Exception {
+    void prefixesNeedNoOption() throws Exception {
+        var jms = user.session(SharedTenantNode.Jms.AMQP);
+        var worker = jms.createConsumer(jms.createQueue(name));
+        var subscriber = jms.createConsumer(jms.createTopic(name + "-news"));
+
+        var client = connect(Port.AMQP, user, "1.2");
+        client.send(queue, "work");
+        client.send(topic + "-news", "news");
+
+        assertThat(SharedTenantNode.text(worker)).isEqualTo("work");
+        assertThat(SharedTenantNode.text(subscriber)).isEqualTo("news");
+    }
+
+    @Test
+    void storedQueueWhoseNameBeginsWithAPrefixKeepsItsClients() throws Exception {
+        var jms = user.session(SharedTenantNode.Jms.AMQP);
+        jms.createProducer(jms.createQueue("/topic/" + name)).send(jms.createTextMessage("stored"));
+
+        var client = connect(Port.AMQP, user, "1.2");
+        client.send(topic, "sent");
+        client.confirm("SUBSCRIBE id:1 " + topic);
+
+        assertThat(client.receive(2))
+                .allSatisfy(frame -> assertThat(frame.getHeaders()).containsEntry("destination", "/topic/" + name))
+                .map(StompFrame::getBody)
+                .containsExactly("stored", "sent");
+    }
+
+    @Test
+    void optionMakesAPrefixApplyEvenIfAStoredNameBeginsWithIt() throws Exception {
         var jms = user.session(SharedTenantNode.Jms.AMQP);
         var literal = jms.createConsumer(jms.createQueue("/queue/" + name));
         var plain = jms.createConsumer(jms.createQueue(name));

@@ -231,6 +231,8 @@ public final class ArtemisFields {
     public static final VarHandle STOMP_FRAME_HANDLER =
             handle(StompConnection.class, "frameHandler", VersionedStompFrameHandler.class);
     public static final PrivateField STOMP_SESSIONS = named(StompProtocolManager.class, "sessions");
+    public static final VarHandle SESSION_HAS_PREFIXES =
+            handle(ServerSessionImpl.class, "prefixEnabled", boolean.class);
     public static final VarHandle STOMP_UNACKNOWLEDGED = handle(StompSession.class, "messagesToAck", Map.class);
     public static final VarHandle STOMP_SUBSCRIPTIONS = handle(StompSession.class, "subscriptions", Map.class);
     public static final PrivateField STOMP_SESSION_CONTEXT = named(StompSession.class, "sessionContext");

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.protocol.stomp.StompProtocolManager;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
@@ -18,7 +20,7 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /** Installs a {@link StompFrameHandler} on every STOMP connection in place of Artemis' own handler. */
 public final class StompConnectionPlugin implements ActiveMQServerConnectionPlugin {
-    /** The acceptor option that enables {@code /queue/} and {@code /topic/}. Artemis' own prefix options apply to all protocols. */
+    /** The acceptor option that makes {@code /queue/} and {@code /topic/} prefixes even if a stored name begins with them. */
     private static final String PREFIXES_OPTION = "stompPrefixes";
 
     private final ResourceLimitEngine limits;
@@ -56,16 +58,16 @@ public final class StompConnectionPlugin implements ActiveMQServerConnectionPlug
         return prepared.computeIfAbsent(connection.getManager(), manager -> {
             // Artemis shares a plain HashMap among the threads of all connections.
             ArtemisFields.STOMP_SESSIONS.set(manager, new ConcurrentHashMap<>());
-            var hasPrefixes = manager.getServer().getConfiguration().getAcceptorConfigurations().stream()
+            var isRequested = manager.getServer().getConfiguration().getAcceptorConfigurations().stream()
                     .filter(acceptor -> acceptor.getName()
                             .equals(connection.getAcceptorUsed().getName()))
                     .map(acceptor -> acceptor.getCombinedParams().get(PREFIXES_OPTION))
                     .anyMatch(value -> Boolean.parseBoolean(String.valueOf(value)));
-            if (hasPrefixes) {
-                manager.setAnycastPrefix(StompDestinations.QUEUE_PREFIX);
-                manager.setMulticastPrefix(StompDestinations.TOPIC_PREFIX);
-            }
-            return new StompOptions(frameBytesMax, hasPrefixes, storesAsSent);
+            var prefixes = manager.getPrefixes();
+            var hasOwn =
+                    prefixes.putIfAbsent(SimpleString.of(StompDestinations.QUEUE_PREFIX), RoutingType.ANYCAST) != null;
+            prefixes.putIfAbsent(SimpleString.of(StompDestinations.TOPIC_PREFIX), RoutingType.MULTICAST);
+            return new StompOptions(frameBytesMax, !isRequested && !hasOwn, storesAsSent);
         });
     }
 }

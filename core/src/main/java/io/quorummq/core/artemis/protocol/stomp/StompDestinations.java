@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
+import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
+import io.quorummq.core.artemis.protocol.session.TenantSession;
+import io.quorummq.core.memory.BoundedMap;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -12,6 +16,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether the destination of a STOMP frame is a queue or a topic, and translates reply addresses. */
@@ -19,6 +24,7 @@ final class StompDestinations {
     static final String QUEUE_PREFIX = "/queue/";
     static final String TOPIC_PREFIX = "/topic/";
 
+    private static final int REMOTE_NAMES_MAX = 100;
     private static final String JMS_QUEUE = "queue://";
     private static final String JMS_TOPIC = "topic://";
     private static final Map<String, String> TO_JMS = Map.of(QUEUE_PREFIX, JMS_QUEUE, TOPIC_PREFIX, JMS_TOPIC);
@@ -36,6 +42,9 @@ final class StompDestinations {
     private final ServerSession session;
     private final StompOptions options;
 
+    /** Spares each send a request to another shard. */
+    private final Map<SimpleString, Boolean> remoteNames = BoundedMap.lru(REMOTE_NAMES_MAX);
+
     StompDestinations(ActiveMQServer server, ServerSession session, StompOptions options) {
         this.server = server;
         this.session = session;
@@ -45,6 +54,11 @@ final class StompDestinations {
     /** Completes the headers of a SEND frame. */
     void prepareSend(StompFrame send) throws ActiveMQStompException {
         var headers = send.getHeadersMap();
+        var replyTo = headers.get(Stomp.Headers.Send.REPLY_TO);
+        if (replyTo != null && !isStoredName(replyTo)) {
+            headers.put(Stomp.Headers.Send.REPLY_TO, translate(replyTo, TO_JMS));
+        }
+        choosePrefixes(send);
         var destination = destinationOf(send);
         var stated = statedType(send, Stomp.Headers.Send.DESTINATION_TYPE);
         if (stated == null
@@ -66,9 +80,43 @@ final class StompDestinations {
             // AMQP allows only ASCII there.
             headers.put(AMQPMessageSupport.JMS_AMQP_CONTENT_TYPE, contentType);
         }
-        if (options.hasPrefixes()) {
-            headers.computeIfPresent(Stomp.Headers.Send.REPLY_TO, (name, value) -> translate(value, TO_JMS));
+    }
+
+    /** Turns the prefixes off for a frame whose destination is a stored name, and on for any other. */
+    void choosePrefixes(StompFrame frame) throws ActiveMQStompException {
+        var destination = frame.getHeader(Stomp.Headers.Send.DESTINATION);
+        if (destination != null && options.prefersStoredNames()) {
+            ArtemisFields.SESSION_HAS_PREFIXES.set(session, !isStoredName(destination));
         }
+    }
+
+    /** Returns whether a queue or topic has exactly this name, although it begins with a prefix. */
+    private boolean isStoredName(String destination) throws ActiveMQStompException {
+        if (!options.prefersStoredNames()
+                || !(destination.startsWith(QUEUE_PREFIX) || destination.startsWith(TOPIC_PREFIX))) {
+            return false;
+        }
+        var name = CompositeAddress.extractAddressName(SimpleString.of(destination));
+        ArtemisFields.SESSION_HAS_PREFIXES.set(session, false);
+        try {
+            var remote = ((TenantSession) session).remoteAt(name);
+            return remote.isEmpty() ? session.getAddress(name) != null : exists(name, remote.get());
+        } finally {
+            ArtemisFields.SESSION_HAS_PREFIXES.set(session, true);
+        }
+    }
+
+    private boolean exists(SimpleString name, RemoteNames owners) throws ActiveMQStompException {
+        var known = remoteNames.get(name);
+        if (known == null) {
+            try {
+                known = owners.findAddress(name).isPresent();
+            } catch (Exception e) {
+                throw new ActiveMQStompException("Failed to look up " + name + ": " + e.getMessage(), e);
+            }
+            remoteNames.put(name, known);
+        }
+        return known;
     }
 
     /** Returns whether a SUBSCRIBE frame is for a topic, given its address if that exists. */
@@ -82,7 +130,7 @@ final class StompDestinations {
 
     /** Returns the {@code reply-to} header for a stored reply address. */
     String replyTo(String stored) {
-        return options.hasPrefixes() ? translate(stored, FROM_JMS) : stored;
+        return translate(stored, FROM_JMS);
     }
 
     /** Returns the destination of a frame, including its prefix. */

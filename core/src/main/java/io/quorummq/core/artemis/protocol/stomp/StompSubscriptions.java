@@ -77,6 +77,7 @@ public final class StompSubscriptions {
 
     /** Handles a SUBSCRIBE frame and returns the function that starts delivery. */
     StompPostReceiptFunction subscribe(StompFrame request) throws Exception {
+        destinations.choosePrefixes(request);
         var destination = StompDestinations.destinationOf(request);
         var address = session.removePrefix(destination);
         requireWithinLimits(request);
@@ -232,6 +233,7 @@ public final class StompSubscriptions {
     /** Handles an UNSUBSCRIBE frame and returns an ERROR frame, or null on success. */
     @Nullable
     StompFrame unsubscribe(StompFrame request) throws Exception {
+        destinations.choosePrefixes(request);
         var durableName = connection.getClientID() == null ? null : durableName(request);
         var durable = durableName == null ? null : durableQueue(durableName);
         var others = ((TenantSession) session).remote();

@@ -74,7 +74,7 @@ public interface FeatureLevel {
     /** The level at which every node decodes all AMQP descriptors, so that annotations and properties may have them. */
     int AMQP_DESCRIPTORS = 6;
 
-    /** The level from which a new cluster records at which level it began, and checks the issuer of OIDC providers. */
+    /** The level from which a new cluster records at which level it began, which 0.5.0 reads while it leads. */
     int FOUNDING_LEVEL = 6;
 
     /** The level at which every node understands the token that a core client returns when it reconnects. */
@@ -130,9 +130,4 @@ public interface FeatureLevel {
      * enough to make for every message.
      */
     boolean allows(int needed);
-
-    /** Returns whether the cluster was created at the given level or above, and not upgraded to it. */
-    default boolean beganAt(int level) {
-        return allows(level);
-    }
 }

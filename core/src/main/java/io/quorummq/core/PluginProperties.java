@@ -85,11 +85,6 @@ public final class PluginProperties {
         };
     }
 
-    /** Returns a boolean property that has no fixed default. */
-    public Optional<Boolean> optionalBoolean(String key) {
-        return text(key).map(value -> isTrue(key, false));
-    }
-
     /**
      * Accounts for a property that no longer exists. It is ignored if it has the value that now always applies.
      *

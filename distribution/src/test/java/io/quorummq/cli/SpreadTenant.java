@@ -6,20 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.ShardListing;
 import io.quorummq.control.protocol.SplitStatus;
-import io.quorummq.localcluster.BrokerXmlEditor;
-import java.io.IOException;
 import java.util.Objects;
 
 /** Spreads a tenant of a {@link ShardedCluster} over several shards. */
 public final class SpreadTenant {
     private SpreadTenant() {}
-
-    /** Lets sends to a full queue of another shard wait in their outbox instead of being rejected. */
-    public static void forwardUnchecked(BrokerXmlEditor brokerXml) throws IOException {
-        brokerXml.replace(
-                "QueuePlugin\"/>",
-                "QueuePlugin\"><property key=\"check-remote-sends\" value=\"false\"/></broker-plugin>");
-    }
 
     /** Allows splits inside an existing tenant. */
     public static void allow(ShardedCluster cluster, String tenant) {

@@ -33,6 +33,7 @@ final class ForwardingBackupTest {
         try (var cluster = create(directory.resolve("original"))) {
             cluster.start("n1");
             SpreadTenant.splitOff(cluster, "default", "orders");
+            cluster.command("queue", "create", "orders");
             cluster.command(
                     "credential",
                     "add",
@@ -75,7 +76,7 @@ final class ForwardingBackupTest {
         }
     }
 
-    /** Creates a node on which the queue {@code orders} has room for one message. */
+    /** Creates a node on which the queue {@code orders} has room for one message. A divert's copies wait for room. */
     private static ShardedCluster create(Path directory) throws IOException {
         var cluster = new ShardedCluster(directory, 1, 1);
         var brokerXml = new BrokerXmlEditor(cluster.home("n1").directory());
@@ -84,13 +85,16 @@ final class ForwardingBackupTest {
                 "</address-settings>",
                 "<address-setting match='orders'><max-size-bytes>1</max-size-bytes>"
                         + "<address-full-policy>FAIL</address-full-policy></address-setting>$0");
-        SpreadTenant.forwardUnchecked(brokerXml);
+        brokerXml.replace(
+                "</address-settings>",
+                "$0<diverts><divert name='in'><address>inbox</address><forwarding-address>orders</forwarding-address>"
+                        + "<exclusive>true</exclusive></divert></diverts>");
         return cluster;
     }
 
     private static void send(Connection connection, String... bodies) throws JMSException {
         var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-        var producer = session.createProducer(session.createQueue("orders"));
+        var producer = session.createProducer(session.createQueue("inbox"));
         for (var body : bodies) {
             producer.send(session.createTextMessage(body));
         }

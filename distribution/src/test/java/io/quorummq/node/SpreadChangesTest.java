@@ -15,6 +15,7 @@ import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.openwire.ClassicClient;
 import io.quorummq.queues.StompTestClient;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.io.IOException;
@@ -59,7 +60,6 @@ final class SpreadChangesTest {
                 "</address-settings>",
                 "<address-setting match='*.full'><max-size-bytes>1</max-size-bytes>"
                         + "<address-full-policy>FAIL</address-full-policy></address-setting>$0");
-        SpreadTenant.forwardUnchecked(brokerXml);
         cluster.start("n1");
         SpreadTenant.splitOff(cluster, "default", "m");
     }
@@ -75,7 +75,7 @@ final class SpreadChangesTest {
         var queue = "m-" + operation + ".full";
         run("queue create " + queue);
         run("send " + queue + " old");
-        send(OPERATOR, queue, IntStream.range(0, 600).mapToObj(n -> "old").toArray(String[]::new));
+        sendUnchecked(queue, IntStream.range(0, 600).mapToObj(n -> "old").toArray(String[]::new));
         awaitStalled(queue);
 
         run("queue " + operation + " " + queue);
@@ -89,7 +89,7 @@ final class SpreadChangesTest {
     void operatorListsAndDiscardsTheMessagesOfAnOutbox() throws Exception {
         run("queue create m-discard.full");
         run("send m-discard.full stored");
-        send(OPERATOR, "m-discard.full", "unwanted", "wanted");
+        sendUnchecked("m-discard.full", "unwanted", "wanted");
         awaitStalled("m-discard.full");
 
         assertThat(run("shard outbox m-discard.full --from=0").lines().skip(1))
@@ -301,6 +301,19 @@ final class SpreadChangesTest {
                 producer.send(session.createTextMessage(body));
             }
             session.commit();
+        }
+    }
+
+    /** A send whose producer does not wait for the response goes into the outbox even if its queue is full. */
+    private static void sendUnchecked(String queue, String... bodies) throws JMSException {
+        try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + cluster.port("n1", Port.CORE));
+                var connection = factory.createConnection(OPERATOR.secretId(), OPERATOR.secretKey())) {
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue(queue));
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            for (var body : bodies) {
+                producer.send(session.createTextMessage(body));
+            }
         }
     }
 

@@ -14,7 +14,6 @@ import io.quorummq.core.visibility.HiddenMessageTotals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The limits of the queue features that all protocols share, read from the properties of {@link QueuePlugin}.
@@ -30,8 +29,7 @@ import java.util.Optional;
  * @param ageScan the interval between scans for messages that have exceeded their maximum age
  * @param readCoalescing the interval between reads from a streaming client, or zero to read immediately
  * @param drainTimeout how long a planned stop waits until clients have their responses
- * @param flagsQpidJms whether Qpid JMS gets the redelivered flag without a delivery attempt, or empty for the cluster's default
- * @param checksRemoteSends whether a send to another shard is checked against the owner's rules, or empty for the cluster's default
+ * @param flagsQpidJms whether Qpid JMS gets the redelivered flag without a delivery attempt
  * @param pushedBytesMax the maximum backlog per HTTP endpoint, in bytes; beyond it, the oldest messages are
  *     discarded
  * @param rewindDiskMax the maximum disk space for consumed messages retained for replay, across all queues
@@ -51,8 +49,7 @@ public record EngineSettings(
         Duration ageScan,
         Duration readCoalescing,
         Duration drainTimeout,
-        Optional<Boolean> flagsQpidJms,
-        Optional<Boolean> checksRemoteSends,
+        boolean flagsQpidJms,
         long pushedBytesMax,
         long rewindDiskMax,
         long unpagedIdleMessages,
@@ -90,8 +87,7 @@ public record EngineSettings(
                 read.seconds("age-scan-seconds", Duration.ofSeconds(1), 1, Long.MAX_VALUE),
                 Duration.ofMillis(read.number("read-coalescing-millis", 5, 0, 100)),
                 Duration.ofMillis(read.number(DRAIN_TIMEOUT_KEY, 3_000, 200, 10_000)),
-                read.optionalBoolean("qpid-jms-redelivered-flag"),
-                read.optionalBoolean("check-remote-sends"),
+                read.isTrue("qpid-jms-redelivered-flag", true),
                 positiveNumber(read, "pushed-bytes-max", 1L << 30),
                 positiveNumber(read, "rewind-disk-max", 16L << 30),
                 positiveNumber(read, "unpaged-idle-messages", 2_000),
@@ -100,6 +96,7 @@ public record EngineSettings(
                 MemoryAlarmSettings.of(read),
                 ResourceLimits.of(read, budget),
                 budget);
+        read.removed("check-remote-sends", "true", "A send to another shard now always fails as a local one does");
         read.rejectUnknownKeys();
         return settings;
     }

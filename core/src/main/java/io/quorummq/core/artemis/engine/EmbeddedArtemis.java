@@ -222,8 +222,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         security.owners(),
                         server.answers(),
                         server.unreadable(),
-                        server::transitDirectory,
-                        settings.checksRemoteSends()),
+                        server::transitDirectory),
                 new ForeignAddressGuard(server, security.owners()),
                 new ConfigurationReloader(server, context, configuration));
     }

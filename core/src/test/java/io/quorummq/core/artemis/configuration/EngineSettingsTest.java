@@ -69,8 +69,7 @@ class EngineSettingsTest {
                         Duration.ofSeconds(8),
                         Duration.ZERO,
                         Duration.ofMillis(1300),
-                        Optional.of(false),
-                        Optional.of(true),
+                        false,
                         9,
                         10,
                         12,
@@ -92,6 +91,7 @@ class EngineSettingsTest {
         "broker-leased-bytes-max, 1M",
         "broker-leased-bytes-max, 9223372036854775808",
         "delayed-messages-max, 0",
+        "check-remote-sends, false",
         "leased-message-max, 1"
     })
     void invalidSettingIsRejectedByName(String key, String value) {

@@ -35,6 +35,9 @@ public final class ForwardingShards implements AutoCloseable {
 
     public volatile Network network = Network.WORKING;
 
+    /** Whether the source can ask the owner about a name. If not, it confirms every send and the owner rejects it later. */
+    public volatile boolean answersQueries = true;
+
     /** The state of the network between the shards. */
     public enum Network {
         WORKING,
@@ -99,11 +102,13 @@ public final class ForwardingShards implements AutoCloseable {
             shard.engine().outboxes().connect(transport);
             shard.engine()
                     .remote()
-                    .connect((to, request) -> (to == 1 ? owner : source)
-                            .running()
-                            .remote()
-                            .receive(request)
-                            .orTimeout(5, TimeUnit.SECONDS));
+                    .connect((to, request) -> answersQueries
+                            ? (to == 1 ? owner : source)
+                                    .running()
+                                    .remote()
+                                    .receive(request)
+                                    .orTimeout(5, TimeUnit.SECONDS)
+                            : CompletableFuture.failedFuture(new IOException("the request was lost")));
         }
     }
 

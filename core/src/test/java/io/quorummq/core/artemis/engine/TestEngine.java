@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.engine;
 
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.AppliedSettings;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
@@ -93,7 +92,6 @@ public final class TestEngine implements AutoCloseable {
     private volatile Function<String, Credential> logins = credentials::get;
     private UnaryOperator<String> edit;
     private volatile int featureLevel = Integer.MAX_VALUE;
-    private volatile int foundingLevel = Integer.MAX_VALUE;
     private ExternalLogins externalLogins = ExternalLogins.DISABLED;
     private int shard;
     private AppliedSettings applied;
@@ -232,7 +230,7 @@ public final class TestEngine implements AutoCloseable {
                     new TestCredentials(id -> logins.apply(id), externalLogins),
                     clock,
                     new SecureRandom(),
-                    new Level());
+                    needed -> needed <= featureLevel);
             beforeStart.accept(started);
             if (gateway == null) {
                 started.start();
@@ -332,11 +330,6 @@ public final class TestEngine implements AutoCloseable {
     public void restartAfter(Instant time) {
         restart(() ->
                 await().atMost(Duration.ofSeconds(30)).until(() -> Instant.now().isAfter(time)));
-    }
-
-    /** Makes the engine part of a cluster that was created at the given feature level. */
-    public void upgradedFrom(int level) {
-        foundingLevel = level;
     }
 
     /** Sets the feature level of the cluster. It takes effect at once and survives a restart. */
@@ -668,16 +661,4 @@ public final class TestEngine implements AutoCloseable {
               </core>
             </configuration>
             """;
-
-    private final class Level implements FeatureLevel {
-        @Override
-        public boolean allows(int needed) {
-            return needed <= featureLevel;
-        }
-
-        @Override
-        public boolean beganAt(int level) {
-            return level <= foundingLevel;
-        }
-    }
 }

@@ -36,7 +36,8 @@ public final class OpenWireConsumerClientIdsTest {
                     : deliver.get();
             var command = new ConsumerInfo();
 
-            var claims = new SubscriptionClaims(server, FeatureLevel.LATEST, new UnreadableItems(InstantSource.system()));
+            var claims =
+                    new SubscriptionClaims(server, FeatureLevel.LATEST, new UnreadableItems(InstantSource.system()));
             var mayRun = new OpenWireConsumerClientIds(server, CredentialSecurityManager.of(server), claims)
                     .complete(command, client);
 

@@ -22,7 +22,6 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
     private final int able;
     private volatile @Nullable FileId read;
     private volatile int inForce = ClusterFeatureLevels.FIRST_LEVEL;
-    private volatile int foundingLevel;
 
     /**
      * Creates the tracker.
@@ -55,14 +54,8 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
         return inForce;
     }
 
-    @Override
-    public boolean beganAt(int level) {
-        return allows(level) && foundingLevel >= level;
-    }
-
     private synchronized void read(FileId version) {
         files.text(version).map(LastLeaderRecord::of).ifPresent(last -> {
-            foundingLevel = last.foundingLevel();
             inForce = Math.max(inForce, last.level());
             read = version;
         });
@@ -70,16 +63,6 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
 
     /** Returns a view for a caller that knows of a level which this node's replica may not have applied yet. */
     public FeatureLevel atLeast(int known) {
-        return new FeatureLevel() {
-            @Override
-            public boolean allows(int needed) {
-                return needed <= known || ReplicatedFeatureLevel.this.allows(needed);
-            }
-
-            @Override
-            public boolean beganAt(int level) {
-                return ReplicatedFeatureLevel.this.beganAt(level);
-            }
-        };
+        return needed -> needed <= known || allows(needed);
     }
 }

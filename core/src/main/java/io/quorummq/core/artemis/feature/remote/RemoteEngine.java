@@ -56,8 +56,7 @@ public final class RemoteEngine implements EnginePart {
             TenantResolver owners,
             DeferredResponses responses,
             UnconvertibleMessageHandler unconvertible,
-            Supplier<Path> transitDirectory,
-            Optional<Boolean> checksSends) {
+            Supplier<Path> transitDirectory) {
         this.context = new RemoteContext(server, engine, owners, responses, (self, request) -> receive(request));
         this.unconvertible = unconvertible;
         this.branches = new Branches(context);
@@ -69,7 +68,7 @@ public final class RemoteEngine implements EnginePart {
                 new TransitMemory(bytes - bytes / REPLY_PARTS),
                 new TransitFiles(
                         transitDirectory, () -> server.getStorageManager().generateID()));
-        this.targets = new RemoteTargets(context, shared.links(), checksSends);
+        this.targets = new RemoteTargets(context, shared.links());
         this.replies = new RemoteReplies(context, new ReplyWindow(context, bytes / REPLY_PARTS));
     }
 

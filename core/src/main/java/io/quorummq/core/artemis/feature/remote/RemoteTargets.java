@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
@@ -40,7 +39,6 @@ final class RemoteTargets {
 
     private final RemoteContext context;
     private final ProxyLinks links;
-    private final Optional<Boolean> setting;
 
     private final Map<SendTarget.Key, Copy> copies = BoundedMap.lru(REMEMBERED_MAX);
 
@@ -55,10 +53,9 @@ final class RemoteTargets {
         }
     }
 
-    RemoteTargets(RemoteContext context, ProxyLinks links, Optional<Boolean> setting) {
+    RemoteTargets(RemoteContext context, ProxyLinks links) {
         this.context = context;
         this.links = links;
-        this.setting = setting;
     }
 
     /** Rejects a message, or without one a producer whose destination is missing. */
@@ -108,9 +105,7 @@ final class RemoteTargets {
     }
 
     private boolean isOn(RemoteClient client) {
-        return context.mayQuery()
-                && setting.orElseGet(() -> context.engine().level().beganAt(FeatureLevel.SHARD_QUERIES))
-                && !client.isOnNetworkThread();
+        return context.mayQuery() && !client.isOnNetworkThread();
     }
 
     private @Nullable Copy recent(SendTarget.Key key) {

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -36,7 +35,7 @@ public final class SeenEngine implements EnginePart {
     private final ActiveMQServer server;
     private final FeatureLevel level;
     private final InstantSource clock;
-    private final Optional<Boolean> flagsQpidJms;
+    private final boolean flagsQpidJms;
     private final SeenJournal journal;
     private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
     private final Map<Long, SeenMessages> queues = new ConcurrentHashMap<>();
@@ -49,7 +48,7 @@ public final class SeenEngine implements EnginePart {
     private long lastLoss;
     private @Nullable ScheduledFuture<?> reviews;
 
-    public SeenEngine(ActiveMQServer server, FeatureLevel level, InstantSource clock, Optional<Boolean> flagsQpidJms) {
+    public SeenEngine(ActiveMQServer server, FeatureLevel level, InstantSource clock, boolean flagsQpidJms) {
         this.flagsQpidJms = flagsQpidJms;
         this.server = server;
         this.level = level;
@@ -151,10 +150,10 @@ public final class SeenEngine implements EnginePart {
 
     /**
      * Returns whether Qpid JMS gets the flag on a message without a delivery attempt. Its redelivery policy can discard such a
-     * message unseen, so the operator of an upgraded cluster has to ask for that.
+     * message unseen, so the operator can turn that off.
      */
     public boolean flagsQpidJms() {
-        return flagsQpidJms.orElseGet(() -> level.beganAt(FeatureLevel.REDELIVERED_FLAG));
+        return flagsQpidJms;
     }
 
     /** Returns whether the message is older than the last restore. A long delay changes its storage ID, but not its visible one. */

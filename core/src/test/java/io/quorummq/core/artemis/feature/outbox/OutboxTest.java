@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.handler.codec.mqtt.MqttVersion;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.ProtocolTestClients;
@@ -78,7 +77,7 @@ final class OutboxTest {
                                 .replace("</address-settings>", SETTINGS)
                                 .replace("<journal-file-size>1M", "<journal-file-size>10M")));
         // Without the check of remote sends, every rejection happens on the owner.
-        shards.source.upgradedFrom(FeatureLevel.REMOTE_CONSUMERS);
+        shards.answersQueries = false;
         producers = new ProtocolTestClients(shards.source);
         consumers = new ProtocolTestClients(shards.owner);
     }

@@ -5,7 +5,6 @@ import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventu
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.LinkedShards;
@@ -54,7 +53,6 @@ final class RemoteSendsTest {
     @AfterEach
     void restoreDefaults() {
         shards.network = (from, to, request, deliver) -> deliver.get();
-        shards.shard(0).upgradedFrom(Integer.MAX_VALUE);
     }
 
     @AfterAll
@@ -162,15 +160,6 @@ final class RemoteSendsTest {
         assertThat(shards.shard(0).take("DLQ", 1)).contains("x".repeat(2000));
     }
 
-    @Test
-    void upgradedClusterKeepsDeadLettering() throws Exception {
-        shards.shard(0).upgradedFrom(FeatureLevel.REMOTE_CONSUMERS);
-        try (var connection = connect("core")) {
-            send(connection.createSession(), "far.declared.upgraded", "as before");
-        }
-        assertThat(shards.shard(0).take("DLQ", 1)).contains("as before");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"core", "amqp"})
     void halfMessagesAreQueriedAndDecidedThroughTheProducersShard(String protocol) throws Exception {
@@ -218,7 +207,6 @@ final class RemoteSendsTest {
                                 .with(QueueAttribute.TRANSACTION, 1)
                                 .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT));
         shards.shard(1).sendTo(name, "x".repeat(2000), Duration.ZERO);
-        shards.shard(0).upgradedFrom(FeatureLevel.REMOTE_CONSUMERS);
         try (var connection = connect("core")) {
             var session = connection.createSession();
             var producer = session.createProducer(session.createQueue(name));

@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.queue.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.TestEngine;
 import jakarta.jms.JMSException;
@@ -164,6 +163,7 @@ final class RoutingTableTest {
             </federations>
             <addresses>""";
 
+    private static ForwardingShards shards;
     private static RoutingClients upstream;
     private static RoutingClients single;
     private static RoutingClients near;
@@ -176,7 +176,7 @@ final class RoutingTableTest {
                 upstream.engine.port(), TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey());
         single = new RoutingClients(TestEngine.withBrokerXml(
                 singleHome, xml -> RoutingClients.brokerXml(xml).replace("<addresses>", link)));
-        var shards = new ForwardingShards(directory, home -> TestEngine.withBrokerXml(home, RoutingClients::brokerXml));
+        shards = new ForwardingShards(directory, home -> TestEngine.withBrokerXml(home, RoutingClients::brokerXml));
         near = new RoutingClients(shards.source);
         far = new RoutingClients(shards.owner);
     }
@@ -196,13 +196,13 @@ final class RoutingTableTest {
 
     @TestFactory
     Stream<DynamicTest> onTwoShardsThatCheckSends() {
-        near.engine.upgradedFrom(FeatureLevel.SHARD_QUERIES);
+        shards.answersQueries = true;
         return cases(CHECKED, near, far);
     }
 
     @TestFactory
-    Stream<DynamicTest> onTwoShardsOfAnUpgradedCluster() {
-        near.engine.upgradedFrom(FeatureLevel.SHARD_QUERIES - 1);
+    Stream<DynamicTest> onTwoShardsWhileTheOwnerAnswersNoQueries() {
+        shards.answersQueries = false;
         return cases(TWO_SHARDS, near, far);
     }
 

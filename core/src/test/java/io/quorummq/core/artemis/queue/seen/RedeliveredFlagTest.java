@@ -294,10 +294,9 @@ final class RedeliveredFlagTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"5, ' '", "6, false"})
-    void qpidThatDiscardsRedeliveriesLosesNothingWhileItsFlagIsOff(int foundingLevel, String setting) throws Exception {
-        try (var engine = withFlaggedMessage(foundingLevel, setting)) {
+    @Test
+    void qpidThatDiscardsRedeliveriesLosesNothingWhileItsFlagIsOff() throws Exception {
+        try (var engine = withFlaggedMessage("false")) {
             var factory = new JmsConnectionFactory("amqp://127.0.0.1:" + engine.port()
                     + "?jms.redeliveryPolicy.maxRedeliveries=0&jms.redeliveryPolicy.outcome=ACCEPTED");
             try (var context =
@@ -309,16 +308,15 @@ final class RedeliveredFlagTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CORE, ' '", "AMQP, true"})
-    void upgradedClusterNeedsTheSettingOnlyForQpid(Protocol protocol, String setting) throws Exception {
-        try (var engine = withFlaggedMessage(5, setting)) {
+    @CsvSource({"CORE, false", "AMQP, ' '"})
+    void flagIsOnByDefaultAndTheSettingAffectsOnlyQpid(Protocol protocol, String setting) throws Exception {
+        try (var engine = withFlaggedMessage(setting)) {
             assertThat(flags(engine, protocol, 1)).containsExactly(true);
         }
     }
 
-    private TestEngine withFlaggedMessage(int foundingLevel, String setting) throws Exception {
+    private TestEngine withFlaggedMessage(String setting) throws Exception {
         var engine = TestEngine.with(home, "", EngineSettings.of(Map.of("qpid-jms-redelivered-flag", setting)));
-        engine.upgradedFrom(foundingLevel);
         send(engine, Protocol.AMQP, 1, 10);
         hold(engine, Protocol.AMQP, 1);
         engine.restart();

@@ -13,5 +13,7 @@ public enum Permission {
     CHANGE,
     DELETE,
     /** Allows seeing that a queue exists and how many messages it has. */
-    SEE
+    SEE,
+    /** Allows searching the message trace, which has no bodies. */
+    TRACE
 }

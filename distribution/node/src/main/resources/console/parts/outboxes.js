@@ -19,7 +19,7 @@ const COLUMNS = [
 
 /** Queries the outboxes of all tenants, oldest first, if the cluster can have any and the user may see them. */
 export function useOutboxes(session, status) {
-  return useQuery("DescribeOutboxes", {}, { enabled: Boolean(session.administrator && isSharded(status)) });
+  return useQuery("DescribeOutboxes", {}, { enabled: Boolean(session.seesCluster && isSharded(status)) });
 }
 
 export function Outboxes({ query }) {

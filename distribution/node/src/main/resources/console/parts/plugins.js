@@ -26,9 +26,9 @@ const COLUMNS = [
   counted("Time", (row) => `${row.seconds.toFixed(1)} s`),
 ];
 
-/** Shows administrators the plugins of all nodes, if there are any. */
+/** Shows the plugins of all nodes, if there are any. */
 export function Plugins({ session }) {
-  const { data } = useQuery("DescribePlugins", {}, { enabled: Boolean(session.administrator) });
+  const { data } = useQuery("DescribePlugins", {}, { enabled: Boolean(session.seesCluster) });
   const rows = data?.nodes.flatMap(({ node, plugins }) => plugins.map((plugin) => ({ node, ...plugin }))) ?? [];
   return rows.length > 0 && html`<${Card} title="Plugins"><${Table} columns=${COLUMNS} rows=${rows} /><//>`;
 }

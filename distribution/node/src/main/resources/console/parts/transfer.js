@@ -17,7 +17,7 @@ function askToTransfer({ id, shard }, isSharded) {
 /** Offers administrators to transfer the leadership of a replica's shard to that replica. */
 export function TransferButton({ session, replica, isSharded }) {
   return (
-    session.managesUsers &&
+    session.administrator &&
     replica.role === "follower" &&
     html`<button aria-label="Make ${replica.id} the leader" onClick=${() => askToTransfer(replica, isSharded)}>
       Make leader…

@@ -163,7 +163,7 @@ function standbyCard(standby) {
 function lastBackup(status, session) {
   const ages = nodesOf(status).flatMap((node) => node.backupAgeSeconds ?? []);
   if (ages.length === 0) {
-    return session.administrator && "no scheduled backup is known";
+    return session.seesCluster && "no scheduled backup is known";
   }
   return `last scheduled backup ${duration(Math.min(...ages))} ago`;
 }

@@ -67,9 +67,9 @@ export function Shards({ cluster, session }) {
   };
   const tables = (status) => html`
     <${Card}><${Table} columns=${SHARD_COLUMNS} rows=${status.shards.map((shard) => summaryOf(shard, status.placement))} /><//>
-    ${session.administrator && html`<${TenantsAndRanges} />`}
+    ${session.seesCluster && html`<${TenantsAndRanges} />`}
     ${status.placement && html`<${Placement} placement=${status.placement} />`}
-    ${session.administrator && isSharded(status) && html`<${Outboxes} query=${outboxes} />`}
+    ${session.seesCluster && isSharded(status) && html`<${Outboxes} query=${outboxes} />`}
     <${Card} title="Replicas"><${Table} columns=${[...REPLICA_COLUMNS, transfer]} rows=${replicasOf(status)} /><//>`;
   return html`
     <${Heading} title="Shards" about="Each shard is a Raft group with its own leader. A tenant lives on one shard unless it is spread." />

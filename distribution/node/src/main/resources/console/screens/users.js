@@ -114,12 +114,12 @@ export function Users({ session, tenant, cluster }) {
     { title: "Roles", cell: rolesOf, look: "text" },
     ...(showsNear ? [{ title: "Near", cell: (row) => row.near, look: "text" }] : []),
     figures("Keys", (row) => row.keys),
-    { cell: buttons, look: "buttons" },
+    ...(session.administrator ? [{ cell: buttons, look: "buttons" }] : []),
   ];
   const about = "Credentials are valid for all protocols. A user may do only what its roles grant.";
   return html`
     <${Heading} title="Users" about=${about}>
-      ${data && html`<button class="primary" onClick=${askToAdd}>New user…</button>`}
+      ${data && session.administrator && html`<button class="primary" onClick=${askToAdd}>New user…</button>`}
     <//>
     <${List} query=${{ data: data && pageOf(data, tenant), error }} list="userList" columns=${columns}
       keyOf=${(row) => row.user} />`;

@@ -15,6 +15,8 @@ import io.quorummq.node.EarlierFounding;
 import io.quorummq.queues.TestNode;
 import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.api.RestApi;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.glassfish.jersey.server.model.Resource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,10 +42,12 @@ final class AccessMatrixTest {
 
     private static final String NOTHING = "login";
     private static final String SENDER = "login see send";
-    private static final String CONSUMER = "login see consume";
-    private static final String OWNER = "login see send consume own";
-    private static final String FULL = OWNER + " operate full";
-    private static final String ADMINISTRATOR = FULL + " administer";
+    private static final String CONSUMER = "login see inspect consume";
+    private static final String OWNER = "login see inspect send consume own";
+    private static final String FULL = OWNER + " operate cluster";
+    private static final String ADMINISTRATOR = FULL + " audit administer";
+    private static final String TENANT_VIEWER = "login see inspect";
+    private static final String VIEWER = TENANT_VIEWER + " cluster audit";
 
     private static final String LOGINS = """
             <broker-plugins><broker-plugin class-name="io.quorummq.core.artemis.LoginPlugin">
@@ -102,6 +107,8 @@ final class AccessMatrixTest {
                     user("tenantSender --tenant=acme --send=orders --send=acme.news")
                             .withTenant("acme"),
                     SENDER);
+            expect(user("viewer --role=quorummq-viewer"), VIEWER);
+            expect(user("tenantViewer --tenant=acme --role=quorummq-viewer").withTenant("acme"), TENANT_VIEWER);
             var shop = user("shop --role=shop");
             expect(shop, NOTHING);
             expect(new Credential("alice@admins", KEY), ADMINISTRATOR);
@@ -129,7 +136,7 @@ final class AccessMatrixTest {
             expect(TestNode.CREDENTIAL, ADMINISTRATOR);
             expect(plain, FULL);
             assertThat(rest(plain).call("GET /users").body())
-                    .contains("quorummq credential set AKIDplain --role quorummq-admin");
+                    .contains("quorummq credential set AKIDplain --role quorummq-viewer");
             var shell = new CliRunner(started);
             await().ignoreExceptions().untilAsserted(() -> user("later --role=shop"));
             shell.out("credential remove " + TestNode.CREDENTIAL.secretId());
@@ -140,6 +147,45 @@ final class AccessMatrixTest {
                             "AKIDlater roles=shop");
         }
         assertThat(String.join("\n", mismatches)).isEmpty();
+    }
+
+    @Test
+    void viewerSeesEveryTenantAndClientButNoBodyOrSecret(@TempDir Path directory) throws Exception {
+        try (var started = start(directory)) {
+            var shell = new CliRunner(started);
+            shell.out("tenant create acme");
+            shell.out("queue create payroll --tenant=acme");
+            shell.out("send payroll salary --tenant=acme");
+            shell.out("topic create news");
+            shell.out("subscription create news hook https://hooks.invalid/token-of-the-hook");
+            var viewer = user("viewer --role=quorummq-viewer --send=#");
+            var pure = user("pure --role=quorummq-viewer");
+            var rest = rest(viewer);
+            var console = ConsoleClient.of(node.consoleUrl().getAuthority()).loggedIn(viewer);
+
+            assertThat(rest.call("GET /tenants").body()).contains("acme");
+            assertThat(rest.call("GET /queues?tenant=acme").body()).contains("payroll");
+            assertThat(rest.call("GET /topics/news/subscriptions/hook").body())
+                    .contains("hooks.invalid")
+                    .doesNotContain("token-of-the-hook");
+            assertThat(rest.call("GET /users").body()).contains("AKIDpure").doesNotContain(KEY);
+            assertThat(List.of(
+                            "GET /queues/payroll/messages?tenant=acme",
+                            "POST /queues/payroll/messages?tenant=acme x",
+                            "PUT /queues/new?tenant=acme",
+                            "GET /config?passwords=show"))
+                    .allSatisfy(request ->
+                            assertThat(rest.status(request)).as(request).isEqualTo(403));
+            try (var connection = new JmsConnectionFactory("amqp://127.0.0.1:" + node.port(Port.AMQP))
+                    .createConnection(pure.secretId(), KEY)) {
+                var session = connection.createSession();
+                assertThat(console.call("DescribeConnections", Map.of()).body()).contains("AKIDpure");
+                assertThatThrownBy(session::createTemporaryQueue).isInstanceOf(JMSException.class);
+                assertThatThrownBy(() -> session.createBrowser(session.createQueue("DLQ"))
+                                .getEnumeration())
+                        .isInstanceOf(JMSSecurityException.class);
+            }
+        }
     }
 
     @Test

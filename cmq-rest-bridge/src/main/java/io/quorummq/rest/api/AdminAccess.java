@@ -26,17 +26,22 @@ final class AdminAccess {
     }
 
     Administration cluster() {
-        return clusterIf(caller.isAdministrator());
+        return clusterIf(caller.isAdministrator(), Credential.ADMINISTRATOR);
+    }
+
+    /** Returns the cluster for a request that changes nothing and discloses no secret. */
+    Administration view() {
+        return clusterIf(caller.seesAdministration(), Credential.VIEWER);
     }
 
     /** Returns the status, which the console also shows to every credential with full access. */
     CompletionStage<Map<String, Object>> status() {
-        return clusterIf(caller.hasFullAccess()).status();
+        return clusterIf(caller.seesCluster(), Credential.VIEWER).status();
     }
 
-    private Administration clusterIf(boolean isAllowed) {
+    private Administration clusterIf(boolean isAllowed, String role) {
         if (!isAllowed) {
-            throw ProblemType.PERMISSION_DENIED.because(caller.denial("This request", Credential.ADMINISTRATOR));
+            throw ProblemType.PERMISSION_DENIED.because(caller.denial("This request", role));
         }
         if (administration == null) {
             throw ProblemType.UNAVAILABLE.because("This server is not a node of a cluster");
@@ -51,7 +56,15 @@ final class AdminAccess {
 
     /** Returns the cluster for a request that reads or changes the live settings, if the operator allows that. */
     Administration configuration() {
-        var cluster = cluster();
+        return ifConfigurable(cluster());
+    }
+
+    /** Works like {@link #configuration} for a request that reads the live settings without their secrets. */
+    Administration configurationView() {
+        return ifConfigurable(view());
+    }
+
+    private Administration ifConfigurable(Administration cluster) {
         if (!allowsConfiguration) {
             throw ProblemType.CONFIGURATION_DISABLED.because("This node does not serve its configuration through the"
                     + " REST API. Set 'rest-allow-configuration' of CmqBridge in its broker.xml, and restart it.");

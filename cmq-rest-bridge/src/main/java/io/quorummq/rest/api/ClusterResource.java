@@ -54,7 +54,9 @@ public final class ClusterResource {
         var call = RestCall.ofCluster(context, query, Schema.NONE, Schema.NONE);
         var number = optionalRevision(call, "revision");
         var hasSecrets = call.optional("passwords").equals(Optional.of("1"));
-        return call.administer(access -> select(REVISION, access.configuration().revision(number, hasSecrets)));
+        return call.administer(access -> select(
+                REVISION,
+                (hasSecrets ? access.configuration() : access.configurationView()).revision(number, hasSecrets)));
     }
 
     @PUT
@@ -83,7 +85,7 @@ public final class ClusterResource {
     @Path("config/history")
     public CompletionStage<Response> getConfigHistory(ContainerRequestContext context) {
         return RestCall.ofCluster(context)
-                .administer(access -> select(HISTORY, access.configuration().history()));
+                .administer(access -> select(HISTORY, access.configurationView().history()));
     }
 
     private static CompletionStage<Response> select(Schema response, CompletionStage<Map<String, Object>> members) {

@@ -59,12 +59,12 @@ public final class UserResource {
         var call = RestCall.withQuery(context, Paging.QUERY);
         var selection = Paging.Selection.of(call);
         var tenant = call.optional("tenant");
-        return call.administer(access -> access.cluster().users().thenApply(all -> {
+        return call.administer(access -> access.view().users().thenApply(all -> {
             var users = all.stream()
                     .filter(user -> tenant.map(user.tenant().value()::equals).orElse(true))
                     .map(UserResource::describe);
             var members = selection.page("users", users);
-            members.put("rolesEnforced", access.cluster().enforcesRoles());
+            members.put("rolesEnforced", access.view().enforcesRoles());
             return RestCall.json(HttpStatus.OK_200, members);
         }));
     }
@@ -86,7 +86,7 @@ public final class UserResource {
             if (given.isEmpty()) {
                 created.put(KEY.name(), key);
             }
-            return find(call, access)
+            return find(call, access.cluster())
                     .thenCompose(present -> {
                         if (present.isPresent()) {
                             throw ProblemType.ALREADY_EXISTS.because(
@@ -105,8 +105,8 @@ public final class UserResource {
     @Path(ONE)
     public CompletionStage<Response> getUser(ContainerRequestContext context) {
         var call = RestCall.ofCluster(context);
-        return call.administer(
-                access -> existing(call, access).thenApply(user -> RestCall.json(HttpStatus.OK_200, describe(user))));
+        return call.administer(access ->
+                existing(call, access.view()).thenApply(user -> RestCall.json(HttpStatus.OK_200, describe(user))));
     }
 
     @PATCH
@@ -114,7 +114,7 @@ public final class UserResource {
     public CompletionStage<Response> updateUser(ContainerRequestContext context) {
         var members = Schema.of(ROLES, NEAR, KEY, flag("overlap"), flag("removeOlderKey"), flag("confirm"));
         var call = RestCall.ofCluster(context, Schema.NONE, members, USER);
-        return call.administer(access -> existing(call, access)
+        return call.administer(access -> existing(call, access.cluster())
                 .thenCompose(user -> {
                     call.requireUnchanged("tenant", user.tenant().value());
                     var change = difference(call, user);
@@ -132,7 +132,7 @@ public final class UserResource {
     @Path(ONE)
     public CompletionStage<Response> deleteUser(ContainerRequestContext context) {
         var call = RestCall.ofCluster(context);
-        return call.administer(access -> existing(call, access)
+        return call.administer(access -> existing(call, access.cluster())
                 .thenCompose(user -> {
                     requireOtherUser(access, user);
                     return access.cluster().removeUser(user.secretId(), access.author());
@@ -145,7 +145,7 @@ public final class UserResource {
     @Path(ONE + "/check-key")
     public CompletionStage<Response> checkKey(ContainerRequestContext context) {
         var call = RestCall.ofCluster(context, Schema.NONE, Schema.of(KEY.required()), Schema.NONE);
-        return call.administer(access -> existing(call, access)
+        return call.administer(access -> existing(call, access.cluster())
                 .thenApply(user ->
                         RestCall.json(HttpStatus.OK_200, Map.of("valid", hasKey(user, call.required(KEY.name()))))));
     }
@@ -196,15 +196,14 @@ public final class UserResource {
         }
     }
 
-    private static CompletionStage<Credential> existing(RestCall call, AdminAccess access) {
-        return find(call, access)
+    private static CompletionStage<Credential> existing(RestCall call, Administration cluster) {
+        return find(call, cluster)
                 .thenApply(user -> user.orElseThrow(() -> ProblemType.USER_NOT_FOUND.because(
                         "The user does not exist (user=" + Problem.shown(call.required("user")) + ")")));
     }
 
-    private static CompletionStage<Optional<Credential>> find(RestCall call, AdminAccess access) {
-        return access.cluster()
-                .users()
+    private static CompletionStage<Optional<Credential>> find(RestCall call, Administration cluster) {
+        return cluster.users()
                 .thenApply(all -> all.stream()
                         .filter(user -> user.secretId().equals(call.required("user")))
                         .findAny());

@@ -243,6 +243,16 @@ public record Credential(
         return tenant.isDefault() && isUnlimited();
     }
 
+    /** Returns whether the credential may see the shards, outboxes and plugins, and all warnings of the cluster. */
+    public boolean seesCluster() {
+        return tenant.isDefault() && (isUnlimited() || isViewer());
+    }
+
+    /** Returns whether the credential may see the users and the configuration, without their secrets. */
+    public boolean seesAdministration() {
+        return isAdministrator() || (tenant.isDefault() && isViewer());
+    }
+
     /** Returns whether the credential may manage users, keys and the configuration without access to a node's files. */
     public boolean isAdministrator() {
         return tenant.isDefault() && roles.contains(ADMINISTRATOR);

@@ -193,20 +193,20 @@ public final class CmqQueueService {
 
     /** Returns whether {@link #tenantStatistics} covers all tenants. */
     public boolean seesAllTenants() {
-        return broker().tenants().filter(this::isOperator).isPresent();
+        return broker().tenants().filter(this::seesAll).isPresent();
     }
 
     /** Returns the statistics of all tenants for an operator, and otherwise those of the caller's own tenant. */
     public CompletionStage<List<Tenants.TenantStatistics>> tenantStatistics() {
         return broker().tenants()
-                .map(tenants -> isOperator(tenants) ? directory.apply(tenants).statistics() : ownStatistics(tenants))
+                .map(tenants -> seesAll(tenants) ? directory.apply(tenants).statistics() : ownStatistics(tenants))
                 .orElseGet(() -> CompletableFuture.completedStage(List.of()));
     }
 
     /** Works like {@link #tenantStatistics}, but an operator's list does not fail because of an unavailable shard. */
     public CompletionStage<TenantDirectory.PartialStatistics> partialTenantStatistics() {
         return broker().tenants()
-                .filter(this::isOperator)
+                .filter(this::seesAll)
                 .map(tenants -> directory.apply(tenants).partialStatistics())
                 .orElseGet(() ->
                         tenantStatistics().thenApply(own -> new TenantDirectory.PartialStatistics(own, List.of())));
@@ -219,10 +219,10 @@ public final class CmqQueueService {
                 : CompletableFuture.completedStage(tenants.statistics(tenant::equals));
     }
 
-    /** Returns whether the cluster has several shards and the caller is an operator, who alone may know about them. */
+    /** Returns whether the cluster has several shards and the caller sees all tenants. */
     public boolean seesShards() {
         return broker().tenants()
-                .filter(tenants -> directory.apply(tenants).shardCount() > 1 && isOperator(tenants))
+                .filter(tenants -> directory.apply(tenants).shardCount() > 1 && seesAll(tenants))
                 .isPresent();
     }
 
@@ -246,6 +246,10 @@ public final class CmqQueueService {
                         "SecretId",
                         Accounts.idOf(account.orElse("")),
                         "a credential of the default tenant that has the manage permission"));
+    }
+
+    private boolean seesAll(Tenants tenants) {
+        return account.map(tenants::seesAllTenants).orElse(true);
     }
 
     private boolean isOperator(Tenants tenants) {
@@ -294,20 +298,20 @@ public final class CmqQueueService {
         });
     }
 
-    /** Searches the message trace of a queue. The caller must have the permission to receive from it. */
+    /** Searches the message trace of a queue. */
     public CompletionStage<TracePage> trace(QueueName name, TraceQuery query) {
         var broker = broker();
         var queue = names(broker).get(own(name));
-        require(broker, Permission.RECEIVE, queue.name());
+        require(broker, Permission.TRACE, queue.name());
         var destination = broker.findQualified(queue.name())
                 .map(QualifiedQueue::destination)
                 .orElseGet(queue.name()::address);
         return trace(TraceDestination.queue(destination), queue.created(), query);
     }
 
-    /** Searches the message trace of a topic. The caller must have the permission to receive from it. */
+    /** Searches the message trace of a topic. */
     public CompletionStage<TracePage> trace(TopicName name, TraceQuery query) {
-        var topic = topics().getToReceive(name);
+        var topic = topics().getToTrace(name);
         return trace(TraceDestination.topic(topic.name().address()), topic.created(), query);
     }
 

@@ -13,13 +13,16 @@ import java.util.function.Predicate;
  */
 public interface Tenants {
     /**
-     * Returns the credential's own tenant, or the tenant that it asks to act for. Only an operator may act for another
-     * tenant; other callers fail with 4000/10461. The tenant may live on another shard.
+     * Returns the credential's own tenant, or the tenant that it asks to act for. Only one that {@link #seesAllTenants}
+     * may act for another tenant; other callers fail with 4000/10461. The tenant may live on another shard.
      */
     TenantName actingFor(String account, Optional<TenantName> asked);
 
     /** Returns whether the credential may manage the whole broker. */
     boolean isOperator(String account);
+
+    /** Returns whether the credential may see every tenant, as an operator or as a viewer of the default tenant. */
+    boolean seesAllTenants(String account);
 
     /** Counts a request against the tenant's rate limit, or rejects it with 4480/10460. */
     void admit(TenantName tenant, TrafficClass traffic);

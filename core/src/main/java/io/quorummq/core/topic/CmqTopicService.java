@@ -69,10 +69,10 @@ public final class CmqTopicService {
         return topic;
     }
 
-    /** Returns the topic with this name, ignoring case. The caller must have the permission to receive its messages. */
-    public Topic getToReceive(TopicName name) {
+    /** Returns the topic with this name, ignoring case. The caller must have the permission to search its trace. */
+    public Topic getToTrace(TopicName name) {
         var topic = findOrThrow(name);
-        require(Permission.RECEIVE, topic.name());
+        require(Permission.TRACE, topic.name());
         return topic;
     }
 

@@ -91,11 +91,11 @@ public final class Metrics implements AutoCloseable {
     }
 
     /**
-     * Returns the metrics that a credential may see. An operator sees all metrics, while a user of a non-default tenant
+     * Returns the metrics that a credential may see. An operator or a viewer sees all metrics, while a user of a non-default tenant
      * sees only the metrics of that tenant.
      */
     public String scrapeFor(Credential user) {
-        if (isOperator(user)) {
+        if (seesAllTenants(user)) {
             return scrapeEverything();
         }
         var own = newRegistry();
@@ -111,12 +111,12 @@ public final class Metrics implements AutoCloseable {
     }
 
     /** Asks the brokers of this node. A node without a broker has nothing that only an operator may see. */
-    private boolean isOperator(Credential user) {
+    private boolean seesAllTenants(Credential user) {
         var tenants = IntStream.range(0, shards.shardCount().getAsInt())
                 .mapToObj(shards.brokerOf())
                 .flatMap(broker -> broker.flatMap(Broker::tenants).stream())
                 .toList();
-        return !tenants.isEmpty() && tenants.stream().allMatch(ofShard -> ofShard.isOperator(user.account()));
+        return !tenants.isEmpty() && tenants.stream().allMatch(ofShard -> ofShard.seesAllTenants(user.account()));
     }
 
     private synchronized String scrapeEverything() {

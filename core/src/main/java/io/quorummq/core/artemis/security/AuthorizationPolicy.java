@@ -177,6 +177,13 @@ public final class AuthorizationPolicy {
                 : !owners.isForeign(owner) && isOperator(credential);
     }
 
+    /** Returns whether the role {@link Credential#VIEWER} shows the address to the credential. */
+    boolean isViewerOf(Credential credential, String address) {
+        return credential.isViewer()
+                && (isVisibleTo(credential, address)
+                        || (credential.tenant().isDefault() && !owners.isForeign(owners.of(address))));
+    }
+
     boolean isOperator(Credential credential) {
         if (!credential.tenant().isDefault()) {
             return false;

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,10 @@ public final class CallerPermissions {
         return security.tenantOf(account);
     }
 
+    public boolean isViewer(String account) {
+        return security.accounts().find(account).filter(Credential::isViewer).isPresent();
+    }
+
     /** Returns whether the credential with this ID may manage the whole broker. */
     public boolean mayManage(String account) {
         return security.missingPermission(account, server.getConfiguration().getManagementAddress(), CheckType.MANAGE)
@@ -70,6 +75,9 @@ public final class CallerPermissions {
     private Optional<String> findMissingPermission(
             String account, Permission permission, SimpleString name, boolean isQueue) {
         var address = isQueue ? CompositeAddress.extractAddressName(name) : name;
+        if ((permission == Permission.SEE || permission == Permission.TRACE) && security.isViewerOf(account, address)) {
+            return Optional.empty();
+        }
         Function<CheckType, Optional<String>> missing = type -> {
             // The producer of a plain queue names only its address.
             var namesQueue = isQueue && (type != CheckType.SEND || CompositeAddress.isFullyQualified(name));
@@ -78,7 +86,7 @@ public final class CallerPermissions {
         };
         return switch (permission) {
             case SEND -> missing.apply(CheckType.SEND);
-            case RECEIVE -> missing.apply(CheckType.CONSUME);
+            case RECEIVE, TRACE -> missing.apply(CheckType.CONSUME);
             case BROWSE -> missing.apply(CheckType.CONSUME).flatMap(consume -> missing.apply(CheckType.BROWSE));
             case CREATE ->
                 missing.apply(CheckType.CREATE_DURABLE_QUEUE)

@@ -325,6 +325,12 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                         .orElse(true);
     }
 
+    boolean isViewerOf(String account, SimpleString address) {
+        return accounts.find(account)
+                .filter(credential -> permissions.isViewerOf(credential, address.toString()))
+                .isPresent();
+    }
+
     public boolean isOperator(@Nullable String user) {
         return Optional.ofNullable(user)
                 .flatMap(accounts::find)

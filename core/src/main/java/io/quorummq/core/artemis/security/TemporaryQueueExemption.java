@@ -39,6 +39,9 @@ final class TemporaryQueueExemption {
     private static final Pattern OPENWIRE =
             Pattern.compile(".{0,300}-\\d{1,19}-\\d{1,19}-\\d{1,19}:\\d{1,19}:\\d{1,19}");
 
+    /** A user with no other role has nothing to send or to reply to. */
+    private static final Set<String> READ_ONLY = Set.of(Credential.VIEWER);
+
     private final Supplier<ActiveMQServer> server;
 
     /** The user name of the creator of each temporary destination. An entry ends with Artemis' object for the address. */
@@ -50,7 +53,7 @@ final class TemporaryQueueExemption {
 
     /** Returns whether the exemption allows the operation. Users other than the owner of the address can only send. */
     boolean exempt(Credential credential, CheckType permission, String address) {
-        if (!EXEMPT.contains(permission) || !isGenerated(address)) {
+        if (!EXEMPT.contains(permission) || !isGenerated(address) || READ_ONLY.containsAll(credential.roles())) {
             return false;
         }
         var known = server.get().getAddressInfo(SimpleString.of(address));

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.tenant;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.ConsumerLogins;
 import io.quorummq.core.tenant.MisroutedException;
@@ -58,7 +59,7 @@ public record ArtemisTenants(
     public TenantName actingFor(String account, Optional<TenantName> asked) {
         var own = credentials.find(account).orElseThrow(() -> unknown(account)).tenant();
         var acting = asked.orElse(own);
-        if (!acting.equals(own) && !isOperator(account)) {
+        if (!acting.equals(own) && !seesAllTenants(account)) {
             throw CmqError.NO_PERMISSION.because("tenant", acting, own.value());
         }
         return engine.owners().isForeign(acting) ? acting : engine.of(acting).name();
@@ -75,6 +76,12 @@ public record ArtemisTenants(
     @Override
     public boolean isOperator(String account) {
         return operators.test(account);
+    }
+
+    @Override
+    public boolean seesAllTenants(String account) {
+        return isOperator(account)
+                || credentials.find(account).filter(Credential::seesCluster).isPresent();
     }
 
     @Override

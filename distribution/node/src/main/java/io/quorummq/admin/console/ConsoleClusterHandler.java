@@ -56,7 +56,7 @@ public final class ConsoleClusterHandler {
     CompletableFuture<byte[]> status(Credential user) {
         var status = send(AdminCommands.status(false))
                 .thenApply(TenantClusterView::withoutIds)
-                .thenApply(all -> user.hasFullAccess() ? all : TenantClusterView.withoutNames(all));
+                .thenApply(all -> user.seesCluster() ? all : TenantClusterView.withoutNames(all));
         return user.tenant().isDefault()
                 ? status.thenCompose(all -> ClusterOverview.of(all, cluster))
                         .thenApply(all -> Json.bytes(all.members()))
@@ -71,9 +71,11 @@ public final class ConsoleClusterHandler {
                 user.secretId(),
                 "roles",
                 List.copyOf(user.roles()),
+                "seesCluster",
+                user.seesCluster(),
+                "seesUsers",
+                user.seesAdministration(),
                 "administrator",
-                user.hasFullAccess(),
-                "managesUsers",
                 user.isAdministrator(),
                 "tenant",
                 user.tenant().value(),
@@ -86,7 +88,8 @@ public final class ConsoleClusterHandler {
     }
 
     CompletableFuture<byte[]> listUsers(Credential by) {
-        return sendAsAdministrator(by, Call.of(AdminCommands.CREDENTIAL_LIST)).thenApply(answer -> {
+        require(by.seesAdministration(), by, "Listing users", Credential.VIEWER);
+        return send(Call.of(AdminCommands.CREDENTIAL_LIST)).thenApply(answer -> {
             var users = answer.credentials().stream().map(this::describe).toList();
             return Json.bytes(Map.of("userList", users));
         });
@@ -155,7 +158,7 @@ public final class ConsoleClusterHandler {
 
     /** Names the tenants and ranges of each shard, as {@code shard list} does. */
     CompletableFuture<byte[]> listShardTenants(Credential by) {
-        requireFullAccess(by, "Listing the tenants of the shards");
+        requireClusterView(by, "Listing the tenants of the shards");
         return send(Call.of(AdminCommands.SHARD_LIST)).thenApply(listing -> {
             var rows = listing.shards().stream()
                     .map(shard -> Map.<String, Object>of(
@@ -167,12 +170,12 @@ public final class ConsoleClusterHandler {
 
     /** Lists the outboxes, which name the queues of all tenants. */
     CompletableFuture<byte[]> listOutboxes(Credential by) {
-        requireFullAccess(by, "Listing outboxes");
+        requireClusterView(by, "Listing outboxes");
         return send(Call.of(AdminCommands.SHARD_OUTBOXES)).thenApply(JsonCodec::bytes);
     }
 
     CompletableFuture<byte[]> listPlugins(Credential by) {
-        requireFullAccess(by, "Listing plugins");
+        requireClusterView(by, "Listing plugins");
         return send(Call.of(AdminCommands.PLUGINS, new AdminRequests.StatusRequest(false)))
                 .thenApply(JsonCodec::bytes);
     }
@@ -193,8 +196,8 @@ public final class ConsoleClusterHandler {
         require(by.isAdministrator(), by, "Managing users", Credential.ADMINISTRATOR);
     }
 
-    private static void requireFullAccess(Credential by, String operation) {
-        require(by.hasFullAccess(), by, operation, Credential.FULL_ACCESS);
+    private static void requireClusterView(Credential by, String operation) {
+        require(by.seesCluster(), by, operation, Credential.VIEWER);
     }
 
     private static void require(boolean isAllowed, Credential by, String operation, String role) {

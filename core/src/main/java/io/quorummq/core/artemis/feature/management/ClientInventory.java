@@ -30,11 +30,11 @@ record ClientInventory(
         ActiveMQServer server, OperatorAccess operator, AcknowledgementMonitor monitor, ResourceLimitEngine limits) {
     List<ConnectionSummary> connections() {
         var sessions = server.getSessions().stream().collect(Collectors.groupingBy(ServerSession::getConnectionID));
-        var isManager = operator.isManager();
+        var seesAll = operator.seesAllClients();
         return server.getRemotingService().getConnections().stream()
                 .map(connection -> figuresOf(connection, sessions.getOrDefault(connection.getID(), List.of())))
                 .filter(connection -> operator.isTenantUser(connection.peer().user()))
-                .filter(connection -> isManager || connection.peer().user().equals(operator.userId()))
+                .filter(connection -> seesAll || connection.peer().user().equals(operator.userId()))
                 .sorted(Comparator.comparingLong(connection -> connection.peer().since()))
                 .toList();
     }

@@ -46,14 +46,14 @@ record OperatorAccess(
     }
 
     private Stream<Queue> visibleQueues(Stream<Binding> bindings) {
-        var isManager = isManager();
+        var seesAll = seesAllClients();
         return bindings.map(Binding::getBindable)
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)
-                // Only managers see temporary queues, because anyone who knows the name of one can send to it.
+                // Only managers and viewers see temporary queues, because anyone who knows the name of one can send to it.
                 .filter(queue -> isClientQueue(queue)
                         && (queue.isTemporary()
-                                ? isManager && isInTenant(queue.getAddress())
+                                ? seesAll && isInTenant(queue.getAddress())
                                 : canSeeQueue(QueueAddress.destinationOf(queue))));
     }
 
@@ -150,6 +150,14 @@ record OperatorAccess(
 
     boolean managesAllTenants() {
         return account.isEmpty() || (permissions.tenantOf(account).isDefault() && permissions.mayManage(account));
+    }
+
+    boolean seesAllClients() {
+        return isManager() || isViewer();
+    }
+
+    boolean isViewer() {
+        return !account.isEmpty() && permissions.isViewer(account);
     }
 
     boolean isManager() {

@@ -30,7 +30,7 @@ record QuarantineManager(OperatorAccess operator, String name, FutureExecutor co
 
     @Override
     public CompletionStage<Listing> list(long afterId, int messagesMax) {
-        var quarantine = quarantine(Permission.BROWSE);
+        var quarantine = quarantine(operator.isViewer() ? Permission.SEE : Permission.BROWSE);
         return control.call(() -> {
             var following = quarantine.list(afterId, Integer.MAX_VALUE);
             var page = new ArrayList<QuarantinedMessage>();

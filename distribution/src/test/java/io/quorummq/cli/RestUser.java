@@ -11,7 +11,7 @@ import java.net.http.HttpResponse;
 import java.util.Base64;
 
 /** Calls the REST API on a loopback port as one user. */
-record RestUser(int port, Credential login) {
+public record RestUser(int port, Credential login) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -26,7 +26,7 @@ record RestUser(int port, Credential login) {
         return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    int status(String line) throws Exception {
+    public int status(String line) throws Exception {
         return call(line).statusCode();
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.node;
 
 import io.quorummq.config.UserMigration;
 import io.quorummq.control.configuration.AppliedConfiguration;
+import io.quorummq.control.configuration.StoredPermissions;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.metadata.BrokerConfigFingerprint;
 import io.quorummq.control.metadata.ClusterCredentials;
@@ -24,7 +25,8 @@ record ClusterMetadata(
         ClusterCredentials credentials,
         ReplicatedLayout layout,
         AppliedConfiguration applied,
-        LeaderInitializer initializer) {
+        LeaderInitializer initializer,
+        StoredPermissions permissions) {
     /** Loads the node's own copies, which apply until its replica of shard 0 has caught up. */
     static ClusterMetadata of(NodeResources node, Shards shards) {
         var home = node.home();
@@ -42,7 +44,14 @@ record ClusterMetadata(
         var users = new UserMigration(home, node.random(), hasExternalLogins).users();
         var initializer = new LeaderInitializer(
                 node.self(), fingerprint(node, applied), files, credentials, users, level.maxSupported());
-        return new ClusterMetadata(files, level, credentials, layout, applied, initializer);
+        return new ClusterMetadata(
+                files,
+                level,
+                credentials,
+                layout,
+                applied,
+                initializer,
+                new StoredPermissions(applied, level, shards, node.wall()));
     }
 
     private static Supplier<BrokerConfigFingerprint> fingerprint(NodeResources node, AppliedConfiguration applied) {

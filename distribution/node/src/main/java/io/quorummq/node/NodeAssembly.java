@@ -240,6 +240,7 @@ final class NodeAssembly {
                 certificateRenewal(),
                 levels,
                 metadata.initializer(),
+                metadata.permissions(),
                 layout,
                 management.propagation(),
                 credentialCommands(),

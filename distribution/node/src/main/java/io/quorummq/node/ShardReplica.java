@@ -205,6 +205,7 @@ final class ShardReplica implements ManagedReplica {
                     .get();
         }
         shared.metadata().initializer().prepare(files);
+        shared.metadata().permissions().beforeEngineStart(files);
     }
 
     /** A data shard exists only at the level that has shards, whatever this node's replica of shard 0 has applied. */

@@ -263,7 +263,7 @@ public final class AuthorizationPolicy {
     }
 
     /** Returns the name of the permission in broker.xml, such as {@code createDurableQueue}. */
-    static String name(CheckType permission) {
+    public static String name(CheckType permission) {
         var words = permission.name().split("_", -1);
         return words[0].toLowerCase(Locale.ROOT)
                 + Arrays.stream(words)

@@ -192,6 +192,11 @@ final class SimulatedEngine implements ShardEngine, Tenants {
     }
 
     @Override
+    public boolean seesAllTenants(String account) {
+        return isOperator(account);
+    }
+
+    @Override
     public boolean isOperator(String account) {
         throw new UnsupportedOperationException(NOT_SIMULATED);
     }

@@ -102,8 +102,12 @@ final class DefinitionsExportImportTest {
 
     @Test
     void userWithFullAccessIsNotImportedAsAdministrator(@TempDir Path directory) throws IOException {
-        shell.out("credential add early --role=quorummq-full-access");
-        var exported = shell.out("definitions export");
+        String exported;
+        try (var open = new TestNode(directory.resolve("open"), xml -> xml)) {
+            var from = new CliRunner(open);
+            from.out("credential add early --role=quorummq-full-access");
+            exported = from.out("definitions export");
+        }
 
         try (var secured = new TestNode(directory, xml -> xml.replace("</core>", PERMISSIONS))) {
             var to = new CliRunner(secured);
@@ -157,7 +161,7 @@ final class DefinitionsExportImportTest {
         queues | {'queueName':'a','deadLetterPolicy':{'deadLetterQueue':'a','policy':0,'maxReceiveCount':1}} | nest
         subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'b'} | queue b exists neither
         subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'DLQ','bindingKey':['a']} | filterType 2
-        users  | {'secretId':'few','roles':['shop']}                | security-settings
+        users  | {'secretId':'few'}                                 | needs a grant
         users  | {'secretId':'a b'}                                 | is not allowed
         users  | {'secretId':'a','secretKey':unquotedKey}           | unquoted text
         queus  | {}                                                 | unknown member 'queus'

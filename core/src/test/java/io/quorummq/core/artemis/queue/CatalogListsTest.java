@@ -49,7 +49,7 @@ final class CatalogListsTest {
     @BeforeEach
     void start(@TempDir Path home) {
         engine = TestEngine.inMemory(home);
-        engine.credentials().put(READER.secretId(), READER);
+        engine.credentials().put(READER.secretId(), READER.withFullAccess());
         List.of("q-a", "q-B", "q-c").forEach(name -> engine.create(name, QueueAttributes.DEFAULT));
         var counting = (Broker) Proxy.newProxyInstance(
                 Broker.class.getClassLoader(), new Class<?>[] {Broker.class}, (proxy, method, arguments) -> {
@@ -116,6 +116,9 @@ final class CatalogListsTest {
     void listFollowsEveryChangeOfThePermissions() throws Exception {
         assertThat(names(FIRST)).hasSize(3);
 
+        engine.credentials().put(READER.secretId(), READER);
+        assertThat(names(FIRST)).isEmpty();
+
         engine.apply(granting("q-a"));
         assertThat(names(FIRST)).containsExactly("q-a");
         assertThat(queues.as(TestEngine.CREDENTIAL.secretId())
@@ -129,8 +132,11 @@ final class CatalogListsTest {
         engine.credentials().put(READER.secretId(), READER.withRoles(List.of()));
         assertThat(names(FIRST)).isEmpty();
 
+        engine.credentials().put(READER.secretId(), READER);
+        assertThat(names(FIRST)).containsExactly("q-c");
+
         engine.apply(UnaryOperator.identity());
-        assertThat(names(FIRST)).hasSize(3);
+        assertThat(names(FIRST)).isEmpty();
     }
 
     @Test

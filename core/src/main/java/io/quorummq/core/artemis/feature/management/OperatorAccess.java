@@ -50,7 +50,8 @@ record OperatorAccess(
         return bindings.map(Binding::getBindable)
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)
-                // Only managers and viewers see temporary queues, because anyone who knows the name of one can send to it.
+                // Only managers and viewers see temporary queues, because anyone who knows the name of one can send to
+                // it.
                 .filter(queue -> isClientQueue(queue)
                         && (queue.isTemporary()
                                 ? seesAll && isInTenant(queue.getAddress())

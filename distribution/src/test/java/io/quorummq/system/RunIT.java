@@ -226,22 +226,10 @@ final class RunIT {
 
     @Test
     void removingCredentialClosesItsConnections() throws Exception {
-        assertThat(launcher.run(
-                                "credential",
-                                "add",
-                                "jms-user",
-                                "--role=quorummq-full-access",
-                                "--home",
-                                home.toString())
-                        .exitCode())
-                .isZero();
-        var listed = launcher.run("credential", "list", "--keys", "--home", home.toString());
-        var key = listed.out()
-                .lines()
-                .filter(line -> line.startsWith("jms-user "))
-                .map(line -> line.substring("jms-user ".length()))
-                .findFirst()
-                .orElseThrow();
+        var added =
+                launcher.run("credential", "add", "jms-user", "--role=quorummq-full-access", "--home", home.toString());
+        assertThat(added.exitCode()).as(added.err()).isZero();
+        var key = added.out().lines().toList().get(1).replaceAll("secretKey +", "");
         var hasEnded = new AtomicBoolean();
 
         try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port("--core-port"));

@@ -62,6 +62,8 @@ class PushQueueTest {
         engine = TestEngine.with(
                 home,
                 "</address-setting><address-setting match=\"lossy\"><dead-letter-address></dead-letter-address>"
+                        + "</address-setting><address-setting match=\"undeclared\">"
+                        + "<dead-letter-address>undeclared-letters</dead-letter-address>"
                         + "</address-setting><address-setting match=\"keyed\">"
                         + "<default-last-value-key>key</default-last-value-key>"
                         + "<default-consumers-before-dispatch>2</default-consumers-before-dispatch>",
@@ -192,6 +194,16 @@ class PushQueueTest {
         assertThat(dead.body()).isEqualTo("of kept");
         assertThat(dead.deadLetter().orElseThrow().reason()).isEqualTo("not taken in 1 attempts");
         assertThat(engine.take("DLQ", 1)).containsExactly("of usual");
+    }
+
+    @Test
+    void failedPushCreatesTheQueueOfItsDeadLetterAddress() {
+        var queue = subscribed("undeclared", Optional.empty());
+        topics.publish("undeclared", "kept");
+
+        now(queue.deadLetter(take(queue)));
+
+        assertThat(engine.take("undeclared-letters", 1)).containsExactly("kept");
     }
 
     @Test

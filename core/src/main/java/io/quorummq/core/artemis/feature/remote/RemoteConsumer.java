@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.artemis.queue.consumer.UnreadBodyPlugin;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +27,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
 
     private final ProxyFeed feed;
     private final ServerSession session;
+    private final UnreadBodyPlugin unreadBodies;
     private final Object startLock = new Object();
     private final AtomicLong deliveries = new AtomicLong();
     private volatile boolean isStarted;
@@ -64,6 +66,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
                 request.credits(),
                 server);
         this.feed = queue.feed();
+        this.unreadBodies = new UnreadBodyPlugin(server);
         this.session = state.session();
         this.isStarted = state.isStarted() || request.isBrowser();
         if (request.isBrowser()) {
@@ -184,6 +187,8 @@ public final class RemoteConsumer extends ServerConsumerImpl {
         if (isClosed()) {
             return;
         }
+        // The superclass calls the plugins only after the stream of a large message has been ended here.
+        unreadBodies.beforeCloseConsumer(this, failed);
         setStarted(false);
         // The superclass would release them only after the session's earlier writes, when the real consumer is gone.
         feed.release(cancelRefs(failed, false, null).stream()

@@ -1,6 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.consumer;
 
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.server.LargeServerMessage;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.api.core.Message;
+import java.io.OutputStream;
+import java.io.IOException;
+import io.quorummq.core.artemis.message.convert.StoredBody;
+import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
+import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.storage.EngineStorageManager;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
@@ -55,15 +65,35 @@ public final class UnreadBodyPlugin implements ActiveMQServerConsumerPlugin {
 
     private void keep(ServerConsumer consumer, MessageReference ref, @Nullable Transaction tx) {
         var queue = consumer.getQueue();
-        var deadLetters = DeadLetters.of(server);
         try {
-            var why = new Undeliverable(QueueAddress.destinationOf(queue), REASON, false, false);
-            if (!deadLetters.storeInstead(queue, ref.getMessage(), REASON, tx)
-                    && !deadLetters.storeUndeliverableCopy(ref.getMessage(), why, tx)) {
-                throw new IllegalStateException("no dead-letter queue accepts it");
+            var message = ref.getMessage();
+            if (((LargeServerMessage) message).getStorageManager() instanceof EngineStorageManager) {
+                store(queue, message, tx);
+                return;
             }
+            // The body of another shard's message is in a temporary file, where its copies would be too.
+            IncomingBody.routeAsLarge(server.getStorageManager(), message, file -> copyBody(message, file), copy -> {
+                store(queue, copy, tx);
+                UnstoredMessages.deleteBody(copy);
+                return RoutingStatus.OK;
+            });
         } catch (Exception e) {
             LOG.error("Queue {}: message {} is lost, because {}", queue.getName(), ref.getMessageID(), REASON, e);
+        }
+    }
+
+    private static void copyBody(Message message, OutputStream file) throws IOException {
+        try (var body = StoredBody.openStored(message)) {
+            body.transferTo(file);
+        }
+    }
+
+    private void store(Queue queue, Message message, @Nullable Transaction tx) throws Exception {
+        var deadLetters = DeadLetters.of(server);
+        var why = new Undeliverable(QueueAddress.destinationOf(queue), REASON, false, false);
+        if (!deadLetters.storeInstead(queue, message, REASON, tx)
+                && !deadLetters.storeUndeliverableCopy(message, why, tx)) {
+            throw new IllegalStateException("no dead-letter queue accepts it");
         }
     }
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import org.junit.jupiter.api.Tag;
+import io.quorummq.core.artemis.message.convert.WholeBodiesTest;
 import io.quorummq.core.artemis.message.convert.RequestReplyTest;
 import io.quorummq.core.artemis.message.selector.SelectorNamesTest;
 import io.quorummq.core.artemis.protocol.JmsContractTest;
@@ -47,6 +49,12 @@ final class RemoteModeTest {
     @Test
     void jmsContractHoldsAcrossShards() {
         RemoteMode.run(JmsContractTest.class, FOR_ONE_SHARD);
+    }
+
+    @Test
+    @Tag("slow")
+    void largeBodiesOfAnotherShardAreNotLost() {
+        RemoteMode.run(WholeBodiesTest.class, FOR_ONE_SHARD);
     }
 
     @LongGroup.Shards

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that no large body is lost if the core client closes its consumer first, as {@code JmsTemplate} does. */
-final class WholeBodiesTest {
+public final class WholeBodiesTest {
     private static TestEngine engine;
 
     @BeforeAll

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.extension.Confirmation;
+import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
@@ -64,9 +66,10 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         return false;
     }
 
-    /** By default, a client waits only for the response to a persistent message. */
+    /** The rejection of a persistent message is worth a check even if the client does not wait for it. */
     @Override
     public boolean reportsRejection(Message message) {
-        return message.isDurable();
+        return message.isDurable()
+                || UnconfirmedProducers.confirmationOf(session.getRemotingConnection(), message) == Confirmation.AWAITED;
     }
 }

@@ -161,7 +161,6 @@ public final class ArtemisFields {
     public static final PrivateField CONSUMER_STREAM = named(ServerConsumerImpl.class, "largeMessageDeliverer");
     public static final PrivateField STREAM_REFERENCE =
             named(type(ServerConsumerImpl.class.getName() + "$CoreLargeMessageDeliverer"), "ref");
-    public static final PrivateField AMQP_SERVER_SESSION = named(AMQPSessionCallback.class, "serverSession");
     public static final VarHandle AMQP_SESSION_EXECUTOR =
             handle(AMQPSessionCallback.class, "sessionExecutor", Executor.class);
     public static final VarHandle MQTT_ACTOR = handle(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);

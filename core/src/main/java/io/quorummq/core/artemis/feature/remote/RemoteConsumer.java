@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.artemis.queue.consumer.UnreadBodyPlugin;
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.queue.consumer.UnreadBodyPlugin;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;

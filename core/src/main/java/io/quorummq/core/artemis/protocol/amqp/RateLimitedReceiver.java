@@ -5,7 +5,6 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.AmqpInput;
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
-import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
@@ -15,7 +14,6 @@ import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
@@ -112,9 +110,9 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
         if (connection.isHandler() && isUnconfirmed(delivery)) {
             var message = unconfirmed;
             if (message != null && rejection instanceof ActiveMQAMQPNotFoundException) {
-                var session = (ServerSession) ArtemisFields.AMQP_SERVER_SESSION.get(sessionSPI);
+                var client = connection.getConnectionCallback().getProtonConnectionDelegate();
                 sessionSPI.execute(
-                        () -> new RejectedSends(protonSession.getServer(), session).settleEarly(message, rejection));
+                        () -> RejectedSends.settleEarly(protonSession.getServer(), client, message, rejection));
             } else {
                 disconnect(String.valueOf(rejection.getMessage()));
             }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
-import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
+import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
@@ -70,6 +70,7 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
     @Override
     public boolean reportsRejection(Message message) {
         return message.isDurable()
-                || UnconfirmedProducers.confirmationOf(session.getRemotingConnection(), message) == Confirmation.AWAITED;
+                || UnconfirmedProducers.confirmationOf(session.getRemotingConnection(), message)
+                        == Confirmation.AWAITED;
     }
 }

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.consumer;
 
-import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
-import org.apache.activemq.artemis.core.server.LargeServerMessage;
-import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.api.core.Message;
-import java.io.OutputStream;
-import java.io.IOException;
-import io.quorummq.core.artemis.message.convert.StoredBody;
-import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
-import io.quorummq.core.artemis.message.convert.IncomingBody;
-import io.quorummq.core.artemis.storage.EngineStorageManager;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
+import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
+import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
+import io.quorummq.core.artemis.storage.EngineStorageManager;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.RefsOperation;
 import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;

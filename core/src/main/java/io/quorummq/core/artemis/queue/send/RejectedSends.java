@@ -21,6 +21,7 @@ import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,10 +65,14 @@ public record RejectedSends(ActiveMQServer server, ServerSession session) {
         }
     }
 
-    /** Settles an unconfirmed message that was rejected before the session had it. */
-    public void settleEarly(Message message, Exception rejection) {
+    /** Settles an unconfirmed message that was rejected before a session had it. All sessions of a client have one user. */
+    public static void settleEarly(
+            ActiveMQServer server, RemotingConnection client, Message message, Exception rejection) {
         var address = message.getAddressSimpleString();
-        settle(address == null ? null : session.removePrefix(address), message, rejection);
+        server.getSessions(client.getID().toString()).stream()
+                .findAny()
+                .ifPresent(session -> new RejectedSends(server, session)
+                        .settle(address == null ? null : session.removePrefix(address), message, rejection));
         UnstoredMessages.deleteBody(message);
     }
 

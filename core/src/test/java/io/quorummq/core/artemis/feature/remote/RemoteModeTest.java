@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import org.junit.jupiter.api.Tag;
-import io.quorummq.core.artemis.message.convert.WholeBodiesTest;
 import io.quorummq.core.artemis.message.convert.RequestReplyTest;
+import io.quorummq.core.artemis.message.convert.WholeBodiesTest;
 import io.quorummq.core.artemis.message.selector.SelectorNamesTest;
 import io.quorummq.core.artemis.protocol.JmsContractTest;
 import io.quorummq.core.artemis.protocol.amqp.AmqpDrainTest;
@@ -19,6 +18,7 @@ import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.RemoteMode;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;

@@ -39,6 +39,10 @@ final class MirroredClusterTest {
             cluster.stop("n1");
             var brokerXml = addMirror(cluster);
 
+            assertThat(new InstanceValidator(cluster.home("n1")).errors())
+                    .singleElement()
+                    .asString()
+                    .contains("only the first of 2 shards");
             assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining("only the first of 2 shards");
 
             brokerXml.replace("<mirror/>", "<mirror address-filter='orders'/>");

@@ -107,6 +107,11 @@ public record InstanceDirectory(Path directory) {
         return data().resolve("cmq-endpoint");
     }
 
+    /** Returns the node's copy of the cluster's layout. */
+    public Path layout() {
+        return data().resolve("layout");
+    }
+
     /**
      * Returns the file to which the running node writes its peer endpoint as {@code host:port} once it is listening,
      * for use by CLI commands.

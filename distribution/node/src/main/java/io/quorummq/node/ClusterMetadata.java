@@ -39,7 +39,7 @@ record ClusterMetadata(
         var isRestored = new RestoredUsers(home).isMarked();
         var credentials = new ClusterCredentials(
                 files, new DurableFile(home.credentials()), () -> isRestored || applied.hasPermissions());
-        var layout = new ReplicatedLayout(files, new DurableFile(home.data().resolve("layout")));
+        var layout = new ReplicatedLayout(files, new DurableFile(home.layout()));
         var hasExternalLogins = NodeLogins.settingsOf(node.configuration()).isEnabled();
         var users = new UserMigration(home, node.random(), hasExternalLogins).users();
         var initializer = new LeaderInitializer(

@@ -7,12 +7,15 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.UnusedFiles;
 import io.quorummq.config.UserImport;
 import io.quorummq.config.UserMigration;
+import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.artemis.configuration.ConfigurationCheck;
+import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupSettings;
@@ -124,6 +127,7 @@ public final class InstanceValidator {
     static List<ConfigFinding> requireNoErrors(
             InstanceDirectory home, BrokerConfiguration configuration, SecureRandom random) {
         requireUsable(configuration);
+        requireCompleteMirrors(home, configuration);
         var hasExternalLogins = NodeLogins.settingsOf(configuration).isEnabled();
         var ofUsers = new UserMigration(home, random, hasExternalLogins)
                 .findings(configuration.hasPermissions(), hasExternalLogins);
@@ -142,6 +146,24 @@ public final class InstanceValidator {
         faults.addAll(check.faults());
         broker = check;
         check.remainder().ifPresent(this::readLoginModules);
+        check.remainder().ifPresent(usable -> requireCompleteMirrors(home, usable));
+    }
+
+    private static void requireCompleteMirrors(InstanceDirectory home, BrokerConfiguration configuration) {
+        DataShardSettings.incompleteMirror(configuration.artemis(), shardCount(home, configuration))
+                .ifPresent(fault -> {
+                    throw new ConfigurationException(fault);
+                });
+    }
+
+    /** Returns the number of shards that the node last knew of, or with which its cluster will start. */
+    public static int shardCount(InstanceDirectory home, BrokerConfiguration configuration) {
+        var settings = ReplicationSettings.of(
+                ReplicationPlugin.propertiesIn(configuration),
+                MemoryBudget.ofThisProcess().heapBytes());
+        return Math.max(
+                settings.initialShards(),
+                ReplicatedLayout.load(new DurableFile(home.layout())).shardCount());
     }
 
     private void readLoginModules(BrokerConfiguration configuration) {

@@ -195,7 +195,7 @@ final class NodeAssembly {
         return List.of(
                 NodeService.closing(lock::close),
                 NodeService.closing(metrics::close),
-                new StartupChecks(node, tls, metadata.layout()),
+                new StartupChecks(node, tls),
                 new MemoryMonitor(node.alarm(), System::nanoTime),
                 admin,
                 NodeService.closing(shared.pusher()::close),

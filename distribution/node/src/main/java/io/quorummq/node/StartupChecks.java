@@ -2,18 +2,16 @@
 package io.quorummq.node;
 
 import io.quorummq.control.layout.PlacementPolicy;
-import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.placement.NewShardCheck;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.node.monitoring.AcceptorPortChecks;
 import io.quorummq.node.monitoring.TlsMonitor;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.identity.IdentityFiles;
 
 /** Ends the start of a node that could not serve, before it takes part in its cluster. */
-record StartupChecks(NodeResources node, TlsMonitor tls, ReplicatedLayout layout) implements NodeService {
+record StartupChecks(NodeResources node, TlsMonitor tls) implements NodeService {
     @Override
     public void start() {
         AcceptorPortChecks.requireFree(node.configuration());
@@ -22,12 +20,6 @@ record StartupChecks(NodeResources node, TlsMonitor tls, ReplicatedLayout layout
         if (!tls.loadFailures().isEmpty()) {
             throw new ConfigurationException(String.join("; ", tls.loadFailures()));
         }
-        var shardCount =
-                Math.max(node.settings().initialShards(), layout.current().shardCount());
-        DataShardSettings.incompleteMirror(node.configuration().artemis(), shardCount)
-                .ifPresent(fault -> {
-                    throw new ConfigurationException(fault);
-                });
         if (new IdentityFiles(node.home().data()).identity().isEmpty()) {
             var replicas = 1
                     + PlacementPolicy.EVERY_NODE

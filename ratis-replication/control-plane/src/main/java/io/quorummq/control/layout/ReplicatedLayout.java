@@ -40,7 +40,8 @@ public final class ReplicatedLayout implements NodeService {
         savedRevision = layout.revision();
     }
 
-    private static Layout load(DurableText copy) {
+    /** Reads a node's copy of the layout. */
+    public static Layout load(DurableText copy) {
         try {
             return copy.read().map(LayoutFormat::parse).orElse(Layout.SINGLE_SHARD);
         } catch (IllegalArgumentException | ConfigurationException e) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -80,8 +81,23 @@ final class UsersAndWebhooks implements UpgradeWitness {
                      "retryPolicy": "EXPONENTIAL_DECAY_RETRY", "endpoint": "http://127.0.0.1:%d/alerts/%s"}""".formatted(
                             endpoint.port(), tenant));
         }
+        node.require(administrator, "PUT /queues/four-days?tenant=team");
+        assertCheckAsksTheOldNode(cluster.nodes().get(0));
         publisher.scheduleWithFixedDelay(() -> publish(nodes), 0, PUBLISH_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
         check("an old node", cluster.nodes().get(0));
+    }
+
+    private static void assertCheckAsksTheOldNode(LocalNode node) throws Exception {
+        var launcher = OldRelease.currentInstallation().directory().resolve("bin/quorummq");
+        var check = new ProcessBuilder(launcher.toString(), "check", node.home().toString())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(new String(check.getInputStream().readAllBytes(), UTF_8))
+                .containsPattern("\\(Retention\\): .*four-days of tenant team")
+                .containsPattern("\\(Subscription owners\\): .*: default, team")
+                .contains("the cluster has 2 shards", "No errors")
+                .doesNotContain("Redelivered flag", "were not checked");
     }
 
     private Credential addUser(NodeEndpoints node, String name, String tenant, String role) throws Exception {

@@ -7,6 +7,7 @@ import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.PortOptions;
 import io.quorummq.cli.option.VersionProvider;
 import io.quorummq.cli.output.CliErrorHandler;
+import io.quorummq.cli.upgrade.UpgradeCheck;
 import io.quorummq.config.ConfigOverrides;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.core.ConfigurationException;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check",
         description = "Validate the configuration as 'run' does and report every error with its line number, without"
-                + " starting the node.",
+                + " starting the node. Before an upgrade, also list the upgrade steps that concern the instance.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
         footerHeading = "%n",
@@ -91,6 +92,9 @@ public final class CheckCommand implements Callable<Integer> {
         var out = spec.commandLine().getOut();
         findings.forEach(out::println);
         var count = findings.stream().filter(ConfigFinding::isError).count();
+        if (count == 0 && check.isQuorumMqInstance()) {
+            UpgradeCheck.of(home).forEach(out::println);
+        }
         out.println(
                 count == 0
                         ? "No errors: " + home.directory()

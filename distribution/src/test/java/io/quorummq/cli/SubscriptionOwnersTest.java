@@ -33,6 +33,7 @@ final class SubscriptionOwnersTest {
             var other = user(node, "other --consume=news");
 
             var manager = user(node, "manager --role=" + Credential.FULL_ACCESS);
+            var viewer = user(node, "viewer --role=" + Credential.VIEWER);
             var hook = " /topics/news/subscriptions/hook";
             assertThat(owner.status(
                             "PUT" + hook + " {\"protocol\":\"http\",\"endpoint\":\"http://hook.example/?t=SECRET\"}"))
@@ -41,6 +42,9 @@ final class SubscriptionOwnersTest {
             for (var path : List.of(hook, " /topics/news/subscriptions")) {
                 assertThat(owner.call("GET" + path).body()).contains("SECRET", "\"owner\":\"partner\"");
                 assertThat(manager.call("GET" + path).body()).contains("SECRET");
+                assertThat(viewer.call("GET" + path).body())
+                        .contains("hook.example")
+                        .doesNotContain("SECRET");
                 assertThat(other.call("GET" + path).body())
                         .contains("hook.example")
                         .doesNotContain("SECRET");

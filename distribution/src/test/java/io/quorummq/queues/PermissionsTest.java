@@ -252,7 +252,8 @@ final class PermissionsTest {
         "queues, Subscribe topicName=orders subscriptionName=s protocol=queue endpoint=orders, 0",
         "writer, Unsubscribe topicName=orders subscriptionName=s,             4000 10461",
         "reader, ClearSubscriptionFilterTags topicName=orders subscriptionName=s, 4000 10461",
-        "reader, Unsubscribe topicName=orders subscriptionName=s,             0",
+        "reader, Unsubscribe topicName=orders subscriptionName=s,             4000 10461",
+        "queues, Unsubscribe topicName=orders subscriptionName=s,             0",
         "queues, DeleteTopic topicName=orders,                                0"
     })
     void rolesAreEnforcedForCmqCallers(String who, String call, String codes) {

@@ -79,7 +79,7 @@ final class QueueOwnersTest extends SharedNodeTestBase {
     }
 
     private static String consume(Session session, Jms client, String name) throws JMSException {
-        return text(session.createConsumer(client == Jms.CORE ? session.createQueue(name) : session.createTopic(name)));
+        return text(session.createConsumer(client == Jms.AMQP ? session.createTopic(name) : session.createQueue(name)));
     }
 
     @Test
@@ -110,9 +110,9 @@ final class QueueOwnersTest extends SharedNodeTestBase {
                         user("--consume live").id, SharedTenantNode.KEY, false, true, true, false, 0)) {
             owner.createQueue(subscription(name, "live"));
 
-            assertDenied(() -> other.createConsumer(name));
-            assertDenied(() -> other.createConsumer(name, true));
-            assertDenied(() -> other.deleteQueue(name));
+            assertDenied(() -> other.createConsumer("live::" + name));
+            assertDenied(() -> other.createConsumer("live::" + name, true));
+            assertDenied(() -> other.deleteQueue("live::" + name));
             owner.createConsumer(name).close();
             owner.deleteQueue(name);
         }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.SettableClock;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.engine.TestTopics;
@@ -15,6 +16,7 @@ import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.push.PushMessage;
+import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.RetryPolicy;
 import io.quorummq.core.topic.Subscription;
@@ -111,6 +113,52 @@ class SubscriptionOwnerTest {
         now(topics.domain().unsubscribe(NEWS, NAME));
         assertThat(engine.server().locateQueue("quorummq.push." + subscription.id()))
                 .isNull();
+    }
+
+    @Test
+    void largeAndDelayedMessagesAreHeldToo() throws Exception {
+        subscribe(PARTNER, new SubscriptionTarget.QueueTarget(TestEngine.ORDERS));
+        var large = "x".repeat(300_000);
+        engine.create("roomy", QueueAttributes.UNSET);
+        change("", target -> new SubscriptionTarget.QueueTarget(new QueueName("roomy")), Optional.empty());
+        grant(PARTNER, AddressRole.SEND.on("news"));
+        try (var connection = engine.core()) {
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createTopic("news"));
+            producer.send(session.createTextMessage(large));
+            producer.setDeliveryDelay(Duration.ofHours(1).toMillis());
+            producer.send(session.createTextMessage("delayed"));
+            assertThat(engine.gate("roomy").getMessageCount()).isZero();
+
+            grant(PARTNER, AddressRole.CONSUME.on("news"));
+
+            var consumer = session.createConsumer(session.createQueue("roomy"));
+            assertThat(consumer.receive(20_000).getBody(String.class)).isEqualTo(large);
+            assertThat(consumer.receiveNoWait()).isNull();
+            clock.advance(Duration.ofHours(2));
+            assertThat(consumer.receive(20_000).getBody(String.class)).isEqualTo("delayed");
+        }
+    }
+
+    @Test
+    void heldMessagesReachAQueueOnAnotherShard(@TempDir Path directory) throws Exception {
+        try (var shards = new ForwardingShards(directory, TestEngine::inMemory)) {
+            var near = new TestTopics(shards.source);
+            var partner = engine.credentials().get(PARTNER);
+            shards.source.credentials().put(PARTNER, partner);
+            near.create("news");
+            shards.owner.create("far-inbox", QueueAttributes.UNSET);
+            var target = new SubscriptionTarget.QueueTarget(new QueueName("far-inbox"));
+            var subscription =
+                    now(near.domainOf(PARTNER).subscribe(NEWS, NAME, target, SubscriptionFilter.ALL, Optional.empty()));
+
+            shards.source.credentials().remove(PARTNER);
+            near.publish("news", "kept");
+            await().until(() -> near.domain().count(subscription) == 1);
+            shards.source.credentials().put(PARTNER, partner);
+
+            assertThat(shards.owner.take("far-inbox", 1)).containsExactly("kept");
+        }
     }
 
     @Test

@@ -197,7 +197,7 @@ final class DefinitionsExportImportTest {
         shell.out("subscription create tuned s tuned filterTag=a");
 
         importing(shell, """
-        'queues':[{'queueName':'tuned','visibilityTimeout':9.0}], 'users':[{'secretId':'keyless'}],
+        'queues':[{'queueName':'tuned','visibilityTimeout':9.0}], 'users':[{'secretId':'keyless','roles':[]}],
         'subscriptions':[{'topicName':'tuned','subscriptionName':'s','filterTag':[]}]""").out("definitions import -");
 
         assertThat(shell.out("queue show tuned"))

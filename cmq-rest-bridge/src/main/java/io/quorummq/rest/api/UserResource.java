@@ -43,7 +43,7 @@ public final class UserResource {
     static final Schema USER = Schema.of(
             text("name").required(),
             text("tenant").required(),
-            ROLES.required(),
+            ROLES,
             NEAR,
             integer("keys").required());
     static final Schema USER_PAGE =

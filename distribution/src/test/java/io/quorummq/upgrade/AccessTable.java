@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import static org.awaitility.Awaitility.await;
+
 import io.quorummq.core.credential.Credential;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletionException;
  *   <tr><td>foreign<td>Receives from a queue of another tenant.
  *   <tr><td>tenants, cluster<td>Change a tenant, and read the status of the cluster.
  *   <tr><td>users, console<td>List the users over REST and in the console.
+ *   <tr><td>transfer<td>Transfers leadership in the console.
  * </table>
  */
 final class AccessTable {
@@ -34,20 +37,20 @@ final class AccessTable {
 
     /** The access in release 0.5.0 if the security settings let "reader" consume everything, and "writer" send. */
     static final String WITH_SETTINGS = """
-            ops                 login send receive core amqp other change delete foreign tenants cluster users console
-            no-roles            login send receive core amqp other change delete foreign tenants cluster
-            AKIDno-roles        login send receive core amqp signed other change delete foreign tenants cluster
+            ops                 login send receive core amqp other change delete foreign tenants cluster users console transfer
+            no-roles            login send receive core amqp other change delete foreign tenants cluster transfer
+            AKIDno-roles        login send receive core amqp signed other change delete foreign tenants cluster transfer
             empty-roles         login
             writer              login send core other
             AKIDreader          login receive amqp
             sender              login send core
             AKIDconsumer        login receive amqp
             mixed               login send receive core amqp
-            two-keys            login send receive core amqp other change delete foreign tenants cluster
-            two-keys/older      login send receive core amqp other change delete foreign tenants cluster
-            AKIDtwo-keys        login send receive core amqp signed other change delete foreign tenants cluster
-            AKIDtwo-keys/older  login send receive core amqp signed other change delete foreign tenants cluster
-            short-key           login send receive core amqp other change delete foreign tenants cluster
+            two-keys            login send receive core amqp other change delete foreign tenants cluster transfer
+            two-keys/older      login send receive core amqp other change delete foreign tenants cluster transfer
+            AKIDtwo-keys        login send receive core amqp signed other change delete foreign tenants cluster transfer
+            AKIDtwo-keys/older  login send receive core amqp signed other change delete foreign tenants cluster transfer
+            short-key           login send receive core amqp other change delete foreign tenants cluster transfer
             team-admin          login send receive core amqp other change delete
             team-no-roles       login send receive core amqp other change delete
             AKIDteam-writer     login send core signed other
@@ -56,20 +59,20 @@ final class AccessTable {
 
     /** The access in release 0.5.0 without security settings. */
     static final String WITHOUT_SETTINGS = """
-            ops                 login send receive core amqp other change delete foreign tenants cluster users console
-            no-roles            login send receive core amqp other change delete foreign tenants cluster
-            AKIDno-roles        login send receive core amqp signed other change delete foreign tenants cluster
+            ops                 login send receive core amqp other change delete foreign tenants cluster users console transfer
+            no-roles            login send receive core amqp other change delete foreign tenants cluster transfer
+            AKIDno-roles        login send receive core amqp signed other change delete foreign tenants cluster transfer
             empty-roles         login send receive core amqp other change delete foreign tenants
             writer              login send receive core amqp other change delete foreign tenants
             AKIDreader          login send receive core amqp signed other change delete foreign tenants
             sender              login send core
             AKIDconsumer        login receive amqp
             mixed               login send core
-            two-keys            login send receive core amqp other change delete foreign tenants cluster
-            two-keys/older      login send receive core amqp other change delete foreign tenants cluster
-            AKIDtwo-keys        login send receive core amqp signed other change delete foreign tenants cluster
-            AKIDtwo-keys/older  login send receive core amqp signed other change delete foreign tenants cluster
-            short-key           login send receive core amqp other change delete foreign tenants cluster
+            two-keys            login send receive core amqp other change delete foreign tenants cluster transfer
+            two-keys/older      login send receive core amqp other change delete foreign tenants cluster transfer
+            AKIDtwo-keys        login send receive core amqp signed other change delete foreign tenants cluster transfer
+            AKIDtwo-keys/older  login send receive core amqp signed other change delete foreign tenants cluster transfer
+            short-key           login send receive core amqp other change delete foreign tenants cluster transfer
             team-admin          login send receive core amqp other change delete
             team-no-roles       login send receive core amqp other change delete
             AKIDteam-writer     login send receive core amqp signed other change delete
@@ -84,6 +87,15 @@ final class AccessTable {
     private AccessTable(NodeEndpoints node, Credential administrator) {
         this.node = node;
         this.administrator = administrator;
+    }
+
+    /** Applies the only changes of access that the upgrade steps of release 0.6.0 name. */
+    static String upgraded(String table) {
+        return table
+                // Transferring leadership needs the role quorummq-admin.
+                .replace("cluster transfer", "cluster")
+                // Custom roles without security settings become quorummq-full-access, which can read the status.
+                .replace("tenants\n", "tenants cluster\n");
     }
 
     /** Returns one line per key. It throws for any outcome other than a success or a denial. */
@@ -104,7 +116,17 @@ final class AccessTable {
         return new TextTable(lines.toString());
     }
 
-    private String row(String label, Credential user, String tenant) throws Exception {
+    /** A busy machine can cause a timeout or an election. That is never reported as a denial, and repeating is harmless. */
+    private String row(String label, Credential user, String tenant) {
+        return await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptions()
+                .until(() -> attemptRow(label, user, tenant), any -> true);
+    }
+
+    private String attemptRow(String label, Credential user, String tenant) throws Exception {
         var otherTenant = tenant.equals("team") ? "default" : "team";
         for (var queue : List.of(
                 QUEUE + "?tenant=" + tenant, QUEUE + "?tenant=" + otherTenant, "access.billing?tenant=" + tenant)) {
@@ -129,13 +151,16 @@ final class AccessTable {
                 "tenants PATCH /tenants/team {\"maxQueues\": 500}",
                 "cluster GET /cluster",
                 "users GET /users",
-                "console")) {
+                "console",
+                "transfer")) {
             var words = operation.split(" ", 2);
             var isAllowed = switch (words[0]) {
                 case "core" -> isAllowed(() -> sendOverCore(user, address));
                 case "amqp" -> isAllowed(() -> consumeOverAmqp(user, address));
                 case "signed" -> user.secretId().startsWith("AKID") && maySendSigned(user);
-                case "console" -> mayListUsersInConsole(user);
+                case "console" -> mayCallConsole(user, "DescribeUsers", Map.of());
+                // The permission is checked before the shard, so no leader changes.
+                case "transfer" -> mayCallConsole(user, "TransferLeadership", Map.of("shard", "none"));
                 default -> isAllowed(node.rest(user, words[1]));
             };
             if (isAllowed) {
@@ -188,11 +213,11 @@ final class AccessTable {
         }
     }
 
-    private boolean mayListUsersInConsole(Credential user) throws Exception {
+    private boolean mayCallConsole(Credential user, String call, Map<String, String> parameters) throws Exception {
         var console = node.console(user);
-        var isAllowed = isAllowed(console.call("DescribeUsers", Map.of()));
+        var response = console.call(call, parameters);
         console.status("LogOut");
-        return isAllowed;
+        return response.body().contains("The shard is 'none'") || isAllowed(response);
     }
 
     private interface JmsOperation {

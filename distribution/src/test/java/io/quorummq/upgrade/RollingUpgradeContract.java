@@ -125,8 +125,8 @@ abstract class RollingUpgradeContract {
                 System::nanoTime,
                 InstantSource.system(),
                 new SplittableRandom(TestSeed.get()));
-        load.start();
         witness.start(cluster);
+        load.start();
     }
 
     @AfterEach
@@ -145,8 +145,8 @@ abstract class RollingUpgradeContract {
         assertThat(levels())
                 .isEqualTo(new ClusterFeatureLevels(former, Map.of("n1", able, "n2", former, "n3", former)));
         transferLeadershipTo(n1);
-        witness.check("a new leader", n1);
-        witness.check("an old follower of a new leader", n2);
+        check("a new leader", n1);
+        check("an old follower of a new leader", n2);
         if (former < FeatureLevel.ADDRESS_ROLES) {
             assertThat(cluster.command(n1, "credential", "add", "restricted", "--send=orders")
                             .err())
@@ -169,7 +169,7 @@ abstract class RollingUpgradeContract {
         install(n2, today);
         transferLeadershipTo(n3);
         assertThat(levels().inForce()).isEqualTo(former);
-        witness.check("a new follower of an old leader, after a rollback", n1);
+        check("a new follower of an old leader, after a rollback", n1);
         if (release == ReleaseFixtures.V0_1_0) {
             assertRejectsRequestsUnsupportedByOldLeader();
         }
@@ -185,7 +185,7 @@ abstract class RollingUpgradeContract {
                         levels().equals(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", able))));
         assertThat(status()).contains("going back: not possible to a version below level " + able);
         cluster.nodes().forEach(this::awaitAcceptsClients);
-        witness.check("an upgraded cluster", n2);
+        check("an upgraded cluster", n2);
 
         if (former < able) {
             install(n3, old);
@@ -198,12 +198,16 @@ abstract class RollingUpgradeContract {
             assertThat(cluster.awaitLeader(PATIENCE)).isNotEqualTo(n3);
         }
 
-        witness.check("an upgraded cluster, after a failover", n1);
+        check("an upgraded cluster, after a failover", n1);
         witness.finish();
         load.stopSending();
         load.drain(PATIENCE);
         history.check().requireValid();
         assertThat(cluster.command(n1, "cluster", "verify").exitCode()).isZero();
+    }
+
+    private void check(String description, LocalNode node) throws Exception {
+        witness.check(description, node, upgraded.contains(node.label()));
     }
 
     private void assertUpgradedFollowerRelaysToUpgradedLeader() throws Exception {

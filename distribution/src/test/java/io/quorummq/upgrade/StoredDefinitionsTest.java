@@ -55,8 +55,8 @@ final class StoredDefinitionsTest {
             AccessTable.measure(cluster.endpoints(), LOGIN)
                     .assertEquals(
                             "The access",
-                            AccessTable.WITH_SETTINGS.replaceAll(
-                                    "(?m)^(\\S*(no-roles|two-keys|short-key)\\S* +login) .*", "$1"));
+                            AccessTable.upgraded(AccessTable.WITH_SETTINGS)
+                                    .replaceAll("(?m)^(\\S*(no-roles|two-keys|short-key)\\S* +login) .*", "$1"));
         }
     }
 

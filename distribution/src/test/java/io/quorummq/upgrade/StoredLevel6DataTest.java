@@ -53,7 +53,8 @@ final class StoredLevel6DataTest extends StoredLevel5DataContract {
     void everyUserKeepsItsAccessAndGainsNone() throws Exception {
         cluster.awaitCurrentLevel();
 
-        AccessTable.measure(cluster.endpoints(), LOGIN).assertEquals("The access", AccessTable.WITH_SETTINGS);
+        AccessTable.measure(cluster.endpoints(), LOGIN)
+                .assertEquals("The access", AccessTable.upgraded(AccessTable.WITH_SETTINGS));
     }
 
     @Test

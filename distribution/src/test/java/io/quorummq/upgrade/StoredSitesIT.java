@@ -152,7 +152,8 @@ final class StoredSitesIT {
         }
         if (release == ReleaseFixtures.V0_5_0) {
             var node = NodeEndpoints.atOffset(portOffset);
-            AccessTable.measure(node, LOGIN).assertEquals("The access", AccessTable.WITH_SETTINGS);
+            AccessTable.measure(node, LOGIN)
+                    .assertEquals("The access", AccessTable.upgraded(AccessTable.WITH_SETTINGS));
         }
     }
 }

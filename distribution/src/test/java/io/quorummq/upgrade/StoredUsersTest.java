@@ -37,7 +37,8 @@ final class StoredUsersTest {
             // The migration runs once, so its result has to be stored.
             cluster.restartAfter(Duration.ZERO);
 
-            AccessTable.measure(cluster.endpoints(), LOGIN).assertEquals("The access", AccessTable.WITHOUT_SETTINGS);
+            AccessTable.measure(cluster.endpoints(), LOGIN)
+                    .assertEquals("The access", AccessTable.upgraded(AccessTable.WITHOUT_SETTINGS));
             cluster.endpoints().require(new Credential("imported", "passwordOfTheImported"), "GET /queues/four-days");
         }
     }
@@ -55,7 +56,7 @@ final class StoredUsersTest {
             AccessTable.measure(cluster.endpoints(), LOGIN)
                     .assertEquals(
                             "The access",
-                            AccessTable.WITH_SETTINGS
+                            AccessTable.upgraded(AccessTable.WITH_SETTINGS)
                                     .replaceAll("(?m)^((writer|AKIDreader|AKIDteam-writer) +login) .*", "$1")
                                     .replaceAll("(?m)^(mixed +login) .*", "$1 send core"));
         }

@@ -19,7 +19,7 @@ interface UpgradeWitness {
     default void start(LocalCluster cluster) throws Exception {}
 
     /** Is called while the cluster is healthy. The description says what the node is at this stage. */
-    default void check(String description, LocalNode node) throws Exception {}
+    default void check(String description, LocalNode node, boolean isUpgraded) throws Exception {}
 
     /** Is called after the last stage. */
     default void finish() throws Exception {}

@@ -72,11 +72,11 @@ final class UsersAndWebhooks implements UpgradeWitness {
         administrator = cluster.access().credential();
         var nodes = cluster.nodes().stream().map(NodeEndpoints::of).toList();
         var node = NodeEndpoints.of(cluster.awaitLeader(PATIENCE));
-        node.require(administrator, "PUT /tenants/team {\"shard\": 1}");
+        create(node, administrator, "PUT /tenants/team {\"shard\": 1}");
         for (var tenant : TENANTS) {
-            node.require(administrator, "PUT /topics/alerts?tenant=" + tenant);
+            create(node, administrator, "PUT /topics/alerts?tenant=" + tenant);
             addUser(node, "publisher-" + tenant, tenant, "quorummq-send:alerts");
-            node.require(addUser(node, "subscriber-" + tenant, tenant, "quorummq-consume:alerts"), """
+            create(node, addUser(node, "subscriber-" + tenant, tenant, "quorummq-consume:alerts"), """
                     PUT /topics/alerts/subscriptions/hook {"protocol": "http", "contentFormat": "SIMPLIFIED",
                      "retryPolicy": "EXPONENTIAL_DECAY_RETRY", "endpoint": "http://127.0.0.1:%d/alerts/%s"}""".formatted(
                             endpoint.port(), tenant));
@@ -84,7 +84,15 @@ final class UsersAndWebhooks implements UpgradeWitness {
         node.require(administrator, "PUT /queues/four-days?tenant=team");
         assertCheckAsksTheOldNode(cluster.nodes().get(0));
         publisher.scheduleWithFixedDelay(() -> publish(nodes), 0, PUBLISH_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-        check("an old node", cluster.nodes().get(0));
+        check("an old node", cluster.nodes().get(0), false);
+    }
+
+    /** Repeats a request whose outcome is unknown, which a busy machine can cause. */
+    private static void create(NodeEndpoints node, Credential user, String request) {
+        await().pollInSameThread().atMost(PATIENCE).untilAsserted(() -> {
+            var response = node.rest(user, request);
+            assertThat(response.statusCode()).as(response.body()).isIn(201, 409);
+        });
     }
 
     private static void assertCheckAsksTheOldNode(LocalNode node) throws Exception {
@@ -101,7 +109,7 @@ final class UsersAndWebhooks implements UpgradeWitness {
     }
 
     private Credential addUser(NodeEndpoints node, String name, String tenant, String role) throws Exception {
-        node.require(administrator, """
+        create(node, administrator, """
                 PUT /users/%s {"tenant": "%s", "roles": ["%s"], "secretKey": "%s"}""".formatted(name, tenant, role, KEY));
         return new Credential(name, KEY);
     }
@@ -126,11 +134,11 @@ final class UsersAndWebhooks implements UpgradeWitness {
     }
 
     @Override
-    public void check(String description, LocalNode node) throws Exception {
+    public void check(String description, LocalNode node, boolean isUpgraded) throws Exception {
+        var released = hasSettings ? AccessTable.WITH_SETTINGS : AccessTable.WITHOUT_SETTINGS;
         AccessTable.measure(NodeEndpoints.of(node), administrator)
                 .assertEquals(
-                        "The access through " + description,
-                        hasSettings ? AccessTable.WITH_SETTINGS : AccessTable.WITHOUT_SETTINGS);
+                        "The access through " + description, isUpgraded ? AccessTable.upgraded(released) : released);
         assertThat(rejections).as("rejected publications").isEmpty();
         awaitPushes(description);
     }

@@ -40,6 +40,18 @@ final class DocumentedInterfaceCompatibilityTest {
     private static final Map<String, String> RAISED_LIMITS =
             Map.of("selector-length-max", "131072", "name-words-max", "256");
 
+    /** The recorded requests that the upgrade steps of 0.6.0 change, with the form that has the recorded outcome. */
+    private static final Map<String, String> UPGRADE_STEPS = Map.of(
+            "quorummq credential add AKIDother --secret-key=otherKey --json",
+            "quorummq credential add AKIDother --secret-key=keyOf16Characters --role=quorummq-full-access --json",
+            "quorummq credential add AKIDother",
+            "quorummq credential add AKIDother --role=quorummq-full-access",
+            "quorummq credential add generated-key",
+            "quorummq credential add generated-key --role=quorummq-full-access");
+
+    /** These keys only selected the behavior of clusters from before 0.5.0. */
+    private static final Set<String> REMOVED_KEYS = Set.of("check-remote-sends", "split-spreads-tenants");
+
     private static final long HEAP_BYTES = 1L << 30;
     private static final Pattern PROPERTY = Pattern.compile("\\$\\{quorummq[^}]+}");
     private static final Set<String> CLUSTER_STATUS = Set.of("quorummq cluster status --json", "REST GET /cluster");
@@ -73,8 +85,9 @@ final class DocumentedInterfaceCompatibilityTest {
         // Sessions are recorded on one shard without an applied configuration, unlike the data of later releases.
         var data = release == ReleaseFixtures.V0_1_0 ? release : ReleaseFixtures.V0_2_0;
         try (var node = StoredCluster.withSystemClock(data, "one-node", directory)) {
+            node.awaitCurrentLevel();
             var session = node.session();
-            var differences = new SoftAssertions();
+            var differences = new ArrayList<String>();
             for (var line : lines("session.txt")) {
                 var request = Session.request(line);
                 var former = new ArrayList<>(words(line.substring(request.length() + " => ".length())));
@@ -82,13 +95,14 @@ final class DocumentedInterfaceCompatibilityTest {
                     // A node reads its version from the manifest of its JAR file, which a node in this process lacks.
                     former.remove("version");
                 }
-                differences
-                        .assertThat(words(session.perform(request)))
-                        .as(line)
-                        .startsWith(former.get(0))
-                        .containsAll(former);
+                var outcome = words(session.perform(UPGRADE_STEPS.getOrDefault(request, request)));
+                var missing =
+                        former.stream().filter(name -> !outcome.contains(name)).toList();
+                if (!outcome.get(0).equals(former.get(0)) || !missing.isEmpty()) {
+                    differences.add(request + " ends with " + outcome.get(0) + " and lacks " + missing);
+                }
             }
-            differences.assertAll();
+            assertThat(differences).isEmpty();
         }
     }
 
@@ -99,6 +113,9 @@ final class DocumentedInterfaceCompatibilityTest {
             var words = words(line);
             var plugin = words.get(0);
             var key = words.get(1);
+            if (REMOVED_KEYS.contains(key)) {
+                continue;
+            }
             var unset = settings(plugin, Map.of());
             if (!words.get(2).equals("-")) {
                 differences

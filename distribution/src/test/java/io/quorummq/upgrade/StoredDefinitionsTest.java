@@ -40,7 +40,12 @@ final class StoredDefinitionsTest {
             cluster.awaitCurrentLevel();
             var home = cluster.homes().get(0);
             var result = InProcessCommand.run(
-                    home, "definitions", "import", file.toString(), "--grant-admin", "--allow-short-keys");
+                    home,
+                    "definitions",
+                    "import",
+                    file.toString(),
+                    "--grant-admin", "--allow-short-keys",
+                    "--default-role=quorummq-full-access");
             assertThat(result.exitCode()).as(result.output()).isZero();
             cluster.command("definitions", "export", exported.toString(), "--all-tenants", "--secrets");
 
@@ -51,12 +56,8 @@ final class StoredDefinitionsTest {
                     JsonCodec.parse(Files.readString(exported), Object.class),
                     JsonCodec.parse(recorded, Object.class));
             differences.assertAll();
-            // A file cannot say whether a user without roles was meant to have full access, so it gets none.
             AccessTable.measure(cluster.endpoints(), LOGIN)
-                    .assertEquals(
-                            "The access",
-                            AccessTable.upgraded(AccessTable.WITH_SETTINGS)
-                                    .replaceAll("(?m)^(\\S*(no-roles|two-keys|short-key)\\S* +login) .*", "$1"));
+                    .assertEquals("The access", AccessTable.upgraded(AccessTable.WITH_SETTINGS));
         }
     }
 

@@ -160,6 +160,15 @@ final class BehaviorTable {
                     PUT /topics/new-topic/subscriptions/all {"protocol": "queue", "endpoint": "new-rest"}""");
             return status(addUser("new-consumer", "--consume=new-topic"), "DELETE /topics/new-topic/subscriptions/all");
         });
+        row("subscription is held when its owner is removed", () -> {
+            node.require(addUser("new-owner", "--role=quorummq-full-access"), """
+                    PUT /topics/new-topic/subscriptions/own {"protocol": "queue", "endpoint": "new-cmq"}""");
+            command("credential", "remove", "new-owner");
+            await().atMost(WAIT)
+                    .until(() -> node.require(LOGIN, "GET /topics/new-topic/subscriptions/own")
+                            .contains("holdReason"));
+            return true;
+        });
     }
 
     private Credential addUser(String name, String grant) {

@@ -137,7 +137,7 @@ abstract class RollingUpgradeContract {
     }
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void rollingUpgradeUnderLoadWorksWithOldAndNewLeaders() throws Exception {
         install(n1, today);
         var able = levels().nodes().getOrDefault("n1", ClusterFeatureLevels.UNKNOWN);
@@ -207,6 +207,7 @@ abstract class RollingUpgradeContract {
     }
 
     private void check(String description, LocalNode node) throws Exception {
+        LOG.info("Checking {}", description);
         witness.check(description, node, upgraded.contains(node.label()));
     }
 

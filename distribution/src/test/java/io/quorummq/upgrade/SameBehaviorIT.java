@@ -43,6 +43,7 @@ final class SameBehaviorIT {
             sender: send, browse, users, console users          | 201 403 403 403
             previous key after a new one was set                | 401
             deletion of another user's subscription             | 403
+            subscription is held when its owner is removed      | true
             STOMP send to /queue/NAME reaches the queue NAME    | true
             JMS deliveries before a message goes to DLQ         | 10
             REST deliveries before a message goes to DLQ        | 10

@@ -44,7 +44,8 @@ final class StoredDefinitionsTest {
                     "definitions",
                     "import",
                     file.toString(),
-                    "--grant-admin", "--allow-short-keys",
+                    "--grant-admin",
+                    "--allow-short-keys",
                     "--default-role=quorummq-full-access");
             assertThat(result.exitCode()).as(result.output()).isZero();
             cluster.command("definitions", "export", exported.toString(), "--all-tenants", "--secrets");

@@ -82,7 +82,7 @@ final class StoredLevel6DataTest extends StoredLevel5DataContract {
         assertThat(bodies("ship", 0)).isEmpty();
     }
 
-    /** The release did not record who created a webhook, so even the one of a removed user keeps working. */
+    /** The webhooks of the release have no owner, so even the one of a removed user keeps working. */
     @Test
     void webhooksWithoutAnOwnerKeepReceiving() {
         cluster.awaitCurrentLevel();

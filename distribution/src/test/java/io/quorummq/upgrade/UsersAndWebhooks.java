@@ -87,12 +87,16 @@ final class UsersAndWebhooks implements UpgradeWitness {
         check("an old node", cluster.nodes().get(0), false);
     }
 
-    /** Repeats a request whose outcome is unknown, which a busy machine can cause. */
     private static void create(NodeEndpoints node, Credential user, String request) {
-        await().pollInSameThread().atMost(PATIENCE).untilAsserted(() -> {
-            var response = node.rest(user, request);
-            assertThat(response.statusCode()).as(response.body()).isIn(201, 409);
-        });
+        assertStatus(node, user, request, 201, 409);
+    }
+
+    /** Repeats a request whose outcome is unknown, which a busy machine can cause. */
+    private static void assertStatus(NodeEndpoints node, Credential user, String request, Integer... expected) {
+        var response = await().pollInSameThread()
+                .atMost(PATIENCE)
+                .until(() -> node.rest(user, request), each -> each.statusCode() < 500);
+        assertThat(response.statusCode()).as("%s: %s", request, response.body()).isIn(List.of(expected));
     }
 
     private static void assertCheckAsksTheOldNode(LocalNode node) throws Exception {
@@ -139,6 +143,11 @@ final class UsersAndWebhooks implements UpgradeWitness {
         AccessTable.measure(NodeEndpoints.of(node), administrator)
                 .assertEquals(
                         "The access through " + description, isUpgraded ? AccessTable.upgraded(released) : released);
+        for (var tenant : TENANTS) {
+            var change = "PATCH /topics/alerts/subscriptions/hook {\"includeMetadata\": false}";
+            assertStatus(NodeEndpoints.of(node), new Credential("subscriber-" + tenant, KEY), change, 204);
+            assertStatus(NodeEndpoints.of(node), new Credential("publisher-" + tenant, KEY), change, 403);
+        }
         assertThat(rejections).as("rejected publications").isEmpty();
         awaitPushes(description);
     }

@@ -88,9 +88,11 @@ final class BehaviorTable {
                 return number(queue, "retentionSeconds") + " " + number(queue, "maxMessageBytes");
             });
         }
-        row(
-                "size limit of a topic from rest",
-                () -> number(node.require(LOGIN, "GET /topics/new-topic"), "maxMessageBytes"));
+        row("5 MB message for a topic from rest", () -> {
+            try (var jms = amqp(JMSContext.AUTO_ACKNOWLEDGE)) {
+                return outcome(() -> jms.createProducer().send(jms.createTopic("new-topic"), new byte[LARGE_BYTES]));
+            }
+        });
         row("5 MB body, read after its consumer has closed", this::largeBody);
         row("REST send to a name in another letter case", () -> status(LOGIN, "POST /queues/NEW-REST/messages x"));
         row("queue delete asks at a terminal", this::deletionAsks);
@@ -184,7 +186,7 @@ final class BehaviorTable {
     private void routing() {
         row("STOMP send to /queue/NAME reaches the queue NAME", this::stompPrefix);
         row("JMS deliveries before a message goes to DLQ", this::deliveriesBeforeDeadLetter);
-        row("REST deliveries before a message goes to DLQ", this::restDeliveriesBeforeDeadLetter);
+        row("REST message that is released 11 times", this::releaseElevenTimes);
         row("expired message goes to ExpiryQueue", () -> {
             try (var jms = amqp(JMSContext.AUTO_ACKNOWLEDGE)) {
                 jms.createProducer()
@@ -243,20 +245,19 @@ final class BehaviorTable {
         }
     }
 
-    private int restDeliveriesBeforeDeadLetter() throws Exception {
+    /** That is once more than max-delivery-attempts, which does not apply to HTTP consumers. */
+    private String releaseElevenTimes() throws Exception {
         node.require(LOGIN, "PUT /queues/new-released");
         node.require(LOGIN, "POST /queues/new-released/messages failing over REST");
-        var deliveries = new int[1];
-        await().pollInSameThread().atMost(WAIT).until(() -> {
+        for (var i = 0; i < 11; i++) {
             var handle = Pattern.compile("\"receiptHandle\":\"(\\w+)")
-                    .matcher(node.require(LOGIN, "POST /queues/new-released/receive"));
-            if (handle.find()) {
-                deliveries[0]++;
-                node.require(LOGIN, "POST /queues/new-released/leases/" + handle.group(1) + "/release");
+                    .matcher(node.require(LOGIN, "POST /queues/new-released/receive?waitSeconds=20"));
+            if (!handle.find()) {
+                return isDeadLetter("failing over REST") ? "DLQ" : "missing";
             }
-            return isDeadLetter("failing over REST");
-        });
-        return deliveries[0];
+            node.require(LOGIN, "POST /queues/new-released/leases/" + handle.group(1) + "/release");
+        }
+        return "stays";
     }
 
     private boolean isDeadLetter(String body) throws IOException, InterruptedException {

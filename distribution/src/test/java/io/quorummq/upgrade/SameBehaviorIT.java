@@ -30,7 +30,7 @@ final class SameBehaviorIT {
             retention and size limit of a queue from rest       | none none
             retention and size limit of a queue from console    | none none
             retention and size limit of a queue from cmq        | 345600 65536
-            size limit of a topic from rest                     | none
+            5 MB message for a topic from rest                  | confirmed
             5 MB body, read after its consumer has closed       | 5242880
             REST send to a name in another letter case          | 404
             queue delete asks at a terminal                     | true
@@ -46,7 +46,7 @@ final class SameBehaviorIT {
             subscription is held when its owner is removed      | true
             STOMP send to /queue/NAME reaches the queue NAME    | true
             JMS deliveries before a message goes to DLQ         | 10
-            REST deliveries before a message goes to DLQ        | 10
+            REST message that is released 11 times              | stays
             expired message goes to ExpiryQueue                 | true
             half message for a queue without transactions       | rejected
             checked send to a full queue of another shard       | rejected

@@ -186,6 +186,8 @@ abstract class RollingUpgradeContract {
         assertThat(status()).contains("going back: not possible to a version below level " + able);
         cluster.nodes().forEach(this::awaitAcceptsClients);
         check("an upgraded cluster", n2);
+        // A node that is now downgraded cannot read key verifiers, and rejects the logins that it checks itself.
+        witness.stopLoad();
 
         if (former < able) {
             install(n3, old);
@@ -199,7 +201,6 @@ abstract class RollingUpgradeContract {
         }
 
         check("an upgraded cluster, after a failover", n1);
-        witness.finish();
         load.stopSending();
         load.drain(PATIENCE);
         history.check().requireValid();

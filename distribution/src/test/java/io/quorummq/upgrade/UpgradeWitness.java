@@ -21,8 +21,8 @@ interface UpgradeWitness {
     /** Is called while the cluster is healthy. The description says what the node is at this stage. */
     default void check(String description, LocalNode node, boolean isUpgraded) throws Exception {}
 
-    /** Is called after the last stage. */
-    default void finish() throws Exception {}
+    /** Is called when the upgrade is complete. */
+    default void stopLoad() throws Exception {}
 
     default void close() throws Exception {}
 }

@@ -165,7 +165,7 @@ final class UsersAndWebhooks implements UpgradeWitness {
     }
 
     @Override
-    public void finish() throws InterruptedException {
+    public void stopLoad() throws InterruptedException {
         publisher.shutdown();
         assertThat(publisher.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();

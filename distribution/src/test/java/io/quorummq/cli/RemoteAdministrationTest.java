@@ -197,10 +197,10 @@ final class RemoteAdministrationTest {
                     directory.resolve("live.xml"),
                     own.out("config show").replace("<address-settings>", """
 <diverts><divert name="d"><address>in</address><forwarding-address>target</forwarding-address></divert></diverts>
-<address-settings><address-setting match="in"><dead-letter-address>grave</dead-letter-address></address-setting>""").replace("<addresses/>", """
+<address-settings><address-setting match="in"><dead-letter-address>grave</dead-letter-address></address-setting>""").replace("</core>", """
 <addresses><address name="in"><anycast><queue name="in"/></anycast></address>
 <address name="prices"><multicast/></address>
-<address name="kept.jobs"><anycast><queue name="kept.jobs"/></anycast></address></addresses>"""));
+<address name="kept.jobs"><anycast><queue name="kept.jobs"/></anycast></address></addresses></core>"""));
             own.out("config apply", settings.toString());
             try (var jms = own.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
                 jms.createSharedDurableConsumer(jms.createTopic("prices"), "reader")

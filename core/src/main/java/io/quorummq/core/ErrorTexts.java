@@ -19,7 +19,6 @@ public final class ErrorTexts {
     public static final String MEMORY_ALARM = "the memory alarm is raised: ";
     public static final String CANNOT_SERVE = "cannot serve JMS and AMQP";
     public static final String OPENING = "opens its queues";
-    public static final String UNREADABLE_DATA = "unreadable data on shard ";
     public static final String TOO_OLD = "this node's version is too old for its cluster";
 
     private static final Pattern LEADING_NAME = Pattern.compile("[\\w.]+(?=[=\\[]|$)");
@@ -121,10 +120,6 @@ public final class ErrorTexts {
 
     public static boolean isOpening(String replicaState) {
         return replicaState.contains(OPENING);
-    }
-
-    public static boolean isAboutUnreadableData(String clusterWarning) {
-        return clusterWarning.startsWith(UNREADABLE_DATA);
     }
 
     private static Map<ErrorKind, Pattern> patterns(Map<ErrorKind, String> expressions) {

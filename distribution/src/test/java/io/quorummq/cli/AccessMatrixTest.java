@@ -13,6 +13,7 @@ import io.quorummq.console.ConsoleClient;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.EarlierFounding;
 import io.quorummq.queues.TestNode;
+import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.api.RestApi;
 import jakarta.jms.JMSException;
@@ -150,6 +151,24 @@ final class AccessMatrixTest {
     }
 
     @Test
+    void onlyThoseWhoSeeTheClusterGetItsWarningsWhichNameOtherTenants(@TempDir Path directory) throws Exception {
+        try (var started = start(directory)) {
+            var shell = new CliRunner(started);
+            shell.out("queue create inbox");
+            shell.out("topic create payments");
+            shell.out("subscription create payments copy inbox owner=removed");
+            var url = node.consoleUrl().getAuthority();
+            var viewer = ConsoleClient.of(url).loggedIn(user("viewer --role=quorummq-viewer"));
+            var sender = ConsoleClient.of(url).loggedIn(user("sender --send=orders"));
+
+            assertThat(viewer.call("DescribeCluster", Map.of()).body()).contains("payments/copy");
+            assertThat(sender.call("DescribeCluster", Map.of()).body())
+                    .contains("n1")
+                    .doesNotContain("payments");
+        }
+    }
+
+    @Test
     void viewerSeesEveryTenantAndClientButNoBodyOrSecret(@TempDir Path directory) throws Exception {
         try (var started = start(directory)) {
             var shell = new CliRunner(started);
@@ -163,6 +182,11 @@ final class AccessMatrixTest {
             var rest = rest(viewer);
             var console = ConsoleClient.of(node.consoleUrl().getAuthority()).loggedIn(viewer);
 
+            var clusterId =
+                    ClusterConfiguration.read(node.home().cluster()).clusterId().toString();
+            assertThat(rest.call("GET /cluster").body())
+                    .contains(clusterId.substring(0, 8))
+                    .doesNotContain(clusterId);
             assertThat(rest.call("GET /tenants").body()).contains("acme");
             assertThat(rest.call("GET /queues?tenant=acme").body()).contains("payroll");
             assertThat(rest.call("GET /topics/news/subscriptions/hook").body())

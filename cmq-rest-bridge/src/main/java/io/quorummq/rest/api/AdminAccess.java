@@ -34,9 +34,9 @@ final class AdminAccess {
         return clusterIf(caller.seesAdministration(), Credential.VIEWER);
     }
 
-    /** Returns the status, which the console also shows to every credential with full access. */
+    /** Returns the status. Its IDs open a peer port that has no TLS, so only an administrator gets them. */
     CompletionStage<Map<String, Object>> status() {
-        return clusterIf(caller.seesCluster(), Credential.VIEWER).status();
+        return clusterIf(caller.seesCluster(), Credential.VIEWER).status(caller.isAdministrator());
     }
 
     private Administration clusterIf(boolean isAllowed, String role) {

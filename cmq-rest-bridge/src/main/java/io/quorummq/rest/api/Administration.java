@@ -25,7 +25,7 @@ public interface Administration {
     CompletionStage<?> removeUser(String name, String by);
 
     /** Returns the members that {@code cluster status --json} prints. */
-    CompletionStage<Map<String, Object>> status();
+    CompletionStage<Map<String, Object>> status(boolean withIds);
 
     /** Returns the members of a revision of the live settings, which for null is the one in effect. */
     CompletionStage<Map<String, Object>> revision(@Nullable Long number, boolean hasSecrets);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
-import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.LineSanitizer;
 import java.util.List;
 
@@ -13,7 +12,7 @@ import java.util.List;
  */
 public record UnreadableStatus(UnreadableKind kind, String name, int count, List<String> firstIds, String reason) {
     /** The start of every warning about unreadable items. Such a warning has names that not every user may see. */
-    public static final String WARNING_PREFIX = ErrorTexts.UNREADABLE_DATA;
+    public static final String WARNING_PREFIX = "unreadable data on shard ";
 
     private static final int NAME_CHARACTERS_MAX = 300;
 

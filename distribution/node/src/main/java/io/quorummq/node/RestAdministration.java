@@ -75,8 +75,9 @@ record RestAdministration(
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> status() {
+    public CompletionStage<Map<String, Object>> status(boolean withIds) {
         return send(AdminCommands.status(false))
+                .thenApply(status -> withIds ? status : status.withoutIds())
                 .thenCompose(status -> ClusterOverview.of(status, cluster))
                 .thenApply(ClusterOverview::members);
     }

@@ -8,6 +8,7 @@ import io.quorummq.control.protocol.AdminRequests.CredentialRequest;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterOverview;
 import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.core.LineSanitizer;
@@ -55,8 +56,8 @@ public final class ConsoleClusterHandler {
     /** Returns the status of the cluster. Only the users of the default tenant see its shards. */
     CompletableFuture<byte[]> status(Credential user) {
         var status = send(AdminCommands.status(false))
-                .thenApply(TenantClusterView::withoutIds)
-                .thenApply(all -> user.seesCluster() ? all : TenantClusterView.withoutNames(all));
+                .thenApply(ClusterStatus::withoutIds)
+                .thenApply(all -> user.seesCluster() ? all : TenantClusterView.withoutWarnings(all));
         return user.tenant().isDefault()
                 ? status.thenCompose(all -> ClusterOverview.of(all, cluster))
                         .thenApply(all -> Json.bytes(all.members()))

@@ -4,8 +4,6 @@ package io.quorummq.admin.console;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
-import io.quorummq.core.ErrorTexts;
-import io.quorummq.replication.peer.ClusterIds;
 import java.util.List;
 
 /**
@@ -38,44 +36,9 @@ final class TenantClusterView {
                 status.level());
     }
 
-    /** Returns the status without the IDs with which a local process could call a peer port that has no TLS. */
-    static ClusterStatus withoutIds(ClusterStatus status) {
-        var shards = status.shards().stream()
-                .map(shard -> new ShardStatus(
-                        shard.shard(),
-                        shard.leader(),
-                        shard.term(),
-                        shard.replicas().stream()
-                                .map(TenantClusterView::withoutId)
-                                .toList(),
-                        shard.tenants()))
-                .toList();
-        return new ClusterStatus(
-                ClusterIds.shortForm(status.cluster()), shards, status.warnings(), status.level(), status.standby());
-    }
-
-    private static ReplicaStatus withoutId(ReplicaStatus replica) {
-        return new ReplicaStatus(
-                replica.id(),
-                "",
-                replica.address(),
-                replica.role(),
-                replica.applied(),
-                replica.fsynced(),
-                replica.lagEntries(),
-                replica.lagBytes(),
-                replica.clockAheadSeconds(),
-                replica.state(),
-                replica.level(),
-                replica.machine());
-    }
-
-    /** Returns the status without the warnings that name the queues and messages of any tenant. */
-    static ClusterStatus withoutNames(ClusterStatus status) {
-        var warnings = status.warnings().stream()
-                .filter(warning -> !ErrorTexts.isAboutUnreadableData(warning))
-                .toList();
-        return new ClusterStatus(status.cluster(), status.shards(), warnings, status.level(), status.standby());
+    /** Returns the status without its warnings, which can name the queues, subscriptions and users of any tenant. */
+    static ClusterStatus withoutWarnings(ClusterStatus status) {
+        return new ClusterStatus(status.cluster(), status.shards(), List.of(), status.level(), status.standby());
     }
 
     private static boolean isVoter(ReplicaStatus node, ShardStatus own) {

@@ -53,7 +53,7 @@ final class ConsoleClusterHandlerTest {
     void statusIsShownIfThePlacementIsUnavailable() {
         plan.completeExceptionally(new PeerRejectedException("there is no leader"));
 
-        assertThat(handler.status(OPERATOR).join()).isEqualTo(JsonCodec.bytes(TenantClusterView.withoutIds(STATUS)));
+        assertThat(handler.status(OPERATOR).join()).isEqualTo(JsonCodec.bytes(STATUS.withoutIds()));
     }
 
     @Test

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorummq.core.ErrorTexts;
+import io.quorummq.replication.peer.ClusterIds;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -169,6 +170,22 @@ public record ClusterStatus(
             return (role.equals(LEADER) || role.equals(FOLLOWER)) && lagEntries >= 0 && lagEntries <= LAG_ENTRIES_MAX;
         }
 
+        private ReplicaStatus withoutId() {
+            return new ReplicaStatus(
+                    id,
+                    "",
+                    address,
+                    role,
+                    applied,
+                    fsynced,
+                    lagEntries,
+                    lagBytes,
+                    clockAheadSeconds,
+                    state,
+                    level,
+                    machine);
+        }
+
         /** Returns a copy of this status with the given lag. */
         public ReplicaStatus withLag(long entries, long bytes) {
             return new ReplicaStatus(
@@ -228,6 +245,19 @@ public record ClusterStatus(
                         + " serves under the new version: if it does not start, see the logs of its nodes");
         return new ClusterStatus(
                 cluster, shards, Stream.concat(warnings.stream(), added).toList(), level, standby);
+    }
+
+    /** Returns the status without the IDs with which a local process could call a peer port that has no TLS. */
+    public ClusterStatus withoutIds() {
+        var hidden = shards.stream()
+                .map(shard -> new ShardStatus(
+                        shard.shard(),
+                        shard.leader(),
+                        shard.term(),
+                        shard.replicas().stream().map(ReplicaStatus::withoutId).toList(),
+                        shard.tenants()))
+                .toList();
+        return new ClusterStatus(ClusterIds.shortForm(cluster), hidden, warnings, level, standby);
     }
 
     /** Returns whether every shard has a leader. */

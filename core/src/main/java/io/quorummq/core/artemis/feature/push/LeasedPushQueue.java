@@ -258,7 +258,9 @@ final class LeasedPushQueue implements PushQueue {
 
     private boolean isTooOld(MessageReference ref) {
         var published = MessageMapper.enqueuedMillis(ref.getMessage());
-        return published > 0 && Math.max(published, heldMillis) + RETENTION.toMillis() <= context.now();
+        // A new owner ends a hold, and unlike the hold, that change is known to the next leader.
+        var released = Math.max(heldMillis, subscription.modified().toEpochMilli());
+        return published > 0 && Math.max(published, released) + RETENTION.toMillis() <= context.now();
     }
 
     private PushMessage message(LeasedPushMessage leased) {

@@ -64,9 +64,6 @@ final class HeldMessageMover {
             running.remove(backlog.getID());
             return;
         }
-        if (backlog.activeCount() == 0 && backlog.table().leased() == 0) {
-            forwarder.onBacklogMoved();
-        }
         var batch = backlog.receiver()
                 .receive(BATCH_MESSAGES_MAX, Duration.ZERO, LEASE, LEASES)
                 .thenComposeAsync(leases -> move(backlog, leases, forwarder), backlog.getExecutor());
@@ -100,6 +97,10 @@ final class HeldMessageMover {
                 }
             } finally {
                 release(backlog, refs.subList(moved, refs.size()));
+            }
+            // By the time that the batch is durable, a busy topic has added new messages.
+            if (backlog.activeCount() == 0 && backlog.table().leased() == 0) {
+                forwarder.onBacklogMoved();
             }
             return operation.whenDurable(moved);
         } catch (Exception e) {

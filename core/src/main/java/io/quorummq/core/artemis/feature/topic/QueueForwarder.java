@@ -43,6 +43,7 @@ final class QueueForwarder implements Divert {
     /** Whether new messages must wait behind those that were kept while the subscription was held. */
     private volatile boolean isBehind;
 
+    private volatile boolean hasRouted;
     private volatile boolean hasBacklogQueue;
 
     QueueForwarder(
@@ -72,7 +73,7 @@ final class QueueForwarder implements Divert {
         if (isForOneQueue || (context.getRoutingType() != RoutingType.MULTICAST && !isForTopicOnly(context))) {
             return;
         }
-        if (isBehind || isHeld()) {
+        if (isBehind() || isHeld()) {
             isBehind = true;
             var kept = backlog.create();
             hasBacklogQueue = true;
@@ -83,6 +84,23 @@ final class QueueForwarder implements Divert {
         var router = MessageRouter.of(server);
         router.routeCopy(
                 router.routingOf(message, context), this, Origin.SUBSCRIPTION, copy, toQueue(context.getTransaction()));
+    }
+
+    /** The backlog of an earlier leader is loaded after this forwarder is created, and is usually empty. */
+    private boolean isBehind() {
+        if (!hasRouted) {
+            isBehind = backlog.find()
+                    .filter(kept ->
+                            kept.getMessageCount() > 0 || kept.getPagingStore().isPaging())
+                    .isPresent();
+            hasRouted = true;
+        }
+        return isBehind;
+    }
+
+    /** Returns the number of messages that wait for the end of a hold. */
+    long keptCount() {
+        return hasBacklogQueue ? backlog.find().map(GateQueue::getMessageCount).orElse(0L) : 0;
     }
 
     boolean isHeld() {

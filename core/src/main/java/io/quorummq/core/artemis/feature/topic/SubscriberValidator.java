@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.queue.QueueAttribute;
 import java.time.InstantSource;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -98,13 +99,30 @@ final class SubscriberValidator {
         requireServed(topic, messages);
         for (var subscriber : of(topic)) {
             if (subscriber.getBindable() instanceof QueueForwarder forwarder) {
-                requireCapacity(
-                        forwarder,
-                        messages.stream()
-                                .filter(message -> accepts(subscriber, message))
-                                .toList());
+                var copies = messages.stream()
+                        .filter(message -> accepts(subscriber, message))
+                        .toList();
+                requireCapacity(forwarder, copies);
+                requireRoomInBacklog(forwarder, copies.size());
             }
         }
+    }
+
+    /** A held subscription keeps no more messages than its queue may have. */
+    private void requireRoomInBacklog(QueueForwarder forwarder, int added) {
+        var kept = forwarder.keptCount();
+        if (kept == 0
+                || added == 0
+                || !(server.locateQueue(forwarder.getForwardAddress()) instanceof GateQueue queue)) {
+            return;
+        }
+        queue.rules().record().ifPresent(record -> {
+            var max = QueueAttribute.MAX_MESSAGES.of(record.attributes());
+            if (kept + added > max) {
+                throw CmqError.TOO_MANY_MESSAGES.because(
+                        "held messages for queue " + queue.getName(), kept + added, "at most " + max);
+            }
+        });
     }
 
     void requireCapacity(QueueForwarder forwarder, List<Message> messages) {

@@ -10,6 +10,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.SettableClock;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.engine.TestQueueAttributes;
 import io.quorummq.core.artemis.engine.TestTopics;
 import io.quorummq.core.artemis.feature.push.PushQueueTest.RecordingPushListener;
 import io.quorummq.core.credential.AddressRole;
@@ -113,6 +114,33 @@ class SubscriptionOwnerTest {
         now(topics.domain().unsubscribe(NEWS, NAME));
         assertThat(engine.server().locateQueue("quorummq.push." + subscription.id()))
                 .isNull();
+    }
+
+    @Test
+    void heldSubscriptionKeepsNoMoreMessagesThanItsQueueMayHave() {
+        engine.create("small", TestQueueAttributes.maxMessages(2));
+        var subscription = subscribe(PARTNER, new SubscriptionTarget.QueueTarget(new QueueName("small")));
+        engine.credentials().remove(PARTNER);
+        topics.publish("news", "one");
+        topics.publish("news", "two");
+        await().until(() -> topics.domain().count(subscription) == 2);
+
+        assertThatThrownBy(() -> topics.publish("news", "three")).hasMessageContaining("held messages for queue small");
+    }
+
+    @Test
+    void webhookOfANewOwnerPushesItsOldBacklogAfterARestart() {
+        var subscription = subscribe(PARTNER, webhook("a"));
+        engine.credentials().remove(PARTNER);
+        topics.publish("news", "kept");
+        clock.advance(Duration.ofDays(3));
+        grant("successor", AddressRole.CONSUME.on("news"));
+        change("", UnaryOperator.identity(), Optional.of("successor"));
+
+        engine.restart();
+
+        assertThat(now(new RecordingPushListener(engine).of(subscription).take(8, LEASE)))
+                .hasSize(1);
     }
 
     @Test

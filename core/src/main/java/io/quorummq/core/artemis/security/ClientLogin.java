@@ -2,8 +2,10 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.StoredKeys;
 import java.util.Objects;
+import java.util.Optional;
 import javax.security.auth.Subject;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +62,8 @@ final class ClientLogin {
     }
 
     /** Returns whether the current version of the credential still has this login's key and all of its former roles. */
-    boolean isStillValidFor(Credential now) {
-        return isKeyOf(now) && now.allowsAllOf(credential);
+    boolean isStillValidFor(Credential now, PasswordVerifier passwords) {
+        return isKeyOf(now, passwords) && now.allowsAllOf(credential);
     }
 
     void setKey(String otherKey) {
@@ -76,19 +78,19 @@ final class ClientLogin {
      * Returns whether the request repeats this login. It must use the same credential and the same password (none after
      * SCRAM), and the credential must still have the key.
      */
-    boolean isRepeated(Credential now, @Nullable String given) {
-        return credential.secretId().equals(now.secretId()) && Objects.equals(password, given) && isKeyOf(now);
+    boolean isRepeated(Credential now, @Nullable String given, PasswordVerifier passwords) {
+        return credential.secretId().equals(now.secretId())
+                && Objects.equals(password, given)
+                && isKeyOf(now, passwords);
     }
 
     /** A connection stays open when an upgrade replaces its key with the key's verifier. */
-    private boolean isKeyOf(Credential now) {
+    private boolean isKeyOf(Credential now, PasswordVerifier passwords) {
         var own = key;
         if (now.keys().contains(own)) {
             return true;
         }
-        var verifier = now.keys().stream()
-                .filter(stored -> StoredKeys.isPlaintext(own) && StoredKeys.matches(stored, own))
-                .findFirst();
+        var verifier = StoredKeys.isPlaintext(own) ? passwords.matchingKey(now.keys(), own) : Optional.<String>empty();
         verifier.ifPresent(this::setKey);
         return verifier.isPresent();
     }

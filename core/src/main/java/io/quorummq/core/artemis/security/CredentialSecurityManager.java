@@ -131,7 +131,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         }
         var subject = connection == null ? null : connection.getSubject();
         var login = ClientLogin.of(subject);
-        if (login != null && login.isRepeated(credential, password)) {
+        if (login != null && login.isRepeated(credential, password, passwords)) {
             // This is the fast path, taken for each message.
             return login.credential().equals(credential) ? subject : subjectOf(login.with(credential));
         }
@@ -283,7 +283,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         }
         var credential = credentials.find(session.getUsername()).orElse(null);
         return credential != null
-                && login.isRepeated(credential, session.getPassword())
+                && login.isRepeated(credential, session.getPassword(), passwords)
                 && permissions.allow(credential, CheckType.SEND, address);
     }
 
@@ -310,6 +310,10 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     public boolean hasAddressRole(@Nullable String user) {
         return user != null
                 && accounts.find(user).filter(Credential::hasAddressRole).isPresent();
+    }
+
+    PasswordVerifier passwords() {
+        return passwords;
     }
 
     TemporaryQueueExemption temporaryQueues() {

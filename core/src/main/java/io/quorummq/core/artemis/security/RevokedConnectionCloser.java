@@ -49,10 +49,11 @@ public final class RevokedConnectionCloser {
 
     private boolean mustClose(
             RemotingConnection connection, String secretId, Optional<Credential> now, Set<Object> withSessions) {
+        var security = CredentialSecurityManager.of(server);
         var login = ClientLogin.of(connection.getSubject());
         return (login != null && login.credential().secretId().equals(secretId))
-                ? now.filter(login::isStillValidFor)
-                        .filter(CredentialSecurityManager.of(server)::serves)
+                ? now.filter(user -> login.isStillValidFor(user, security.passwords()))
+                        .filter(security::serves)
                         .isEmpty()
                 : withSessions.contains(connection.getID());
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The response that lists all credentials of the cluster, in order. */
 public record CredentialListing(@JsonProperty("credentials") List<Entry> entries) {
-    /** One credential. Nodes of earlier releases send no roles for full access. */
+    /** One credential. Full access is sent as no roles, which earlier releases understand. */
     public record Entry(
             String secretId,
             String secretKey,
@@ -27,7 +27,7 @@ public record CredentialListing(@JsonProperty("credentials") List<Entry> entries
                     credential.secretId(),
                     credential.secretKey(),
                     credential.olderKey(),
-                    List.copyOf(credential.roles()),
+                    credential.roles().equals(Set.of(Credential.FULL_ACCESS)) ? null : List.copyOf(credential.roles()),
                     credential.tenant().value(),
                     target.map(named -> named.textFor(credential.tenant())),
                     target.map(named -> named.tenant().value()));

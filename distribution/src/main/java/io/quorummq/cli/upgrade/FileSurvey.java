@@ -3,9 +3,11 @@ package io.quorummq.cli.upgrade;
 
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.configuration.AppliedConfiguration;
+import io.quorummq.control.protocol.ConfigRevision;
 import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
@@ -100,20 +102,26 @@ final class FileSurvey {
         }
     }
 
-    /** Searches the text, because the parsed configuration already has the built-in settings. */
+    /** Reads the document, because the parsed configuration already has the built-in settings. */
     private void findRouting() throws IOException {
         var revision = home.configurationFiles().revision();
-        var settings = TextFile.read(Files.exists(revision) ? revision : home.brokerXml());
+        var document = Files.exists(revision)
+                ? BrokerDocument.parse(
+                        ConfigRevision.parse(TextFile.read(revision)).xml())
+                : BrokerDocument.read(home.brokerXml(), home.directory());
+        var settings = document.addressSettingsOf(
+                configuration.artemis().getWildcardConfiguration().getAnyWordsString());
         check.add(
                 UpgradeStep.ROUTING,
-                "these address settings are missing, and get new defaults",
+                "these settings for all addresses are missing, and get new defaults",
                 Stream.of(
                                 "default-address-routing-type",
+                                "default-queue-routing-type",
                                 "auto-delete-addresses",
                                 "auto-delete-queues",
                                 "dead-letter-address",
                                 "expiry-address")
-                        .filter(element -> !settings.contains("<" + element))
+                        .filter(element -> !settings.contains(element))
                         .toList());
     }
 

@@ -54,8 +54,9 @@ final class UpgradeCheckTest {
                 "QueuePlugin\"><property key='qpid-jms-redelivered-flag' value='false'/></broker-plugin>");
         brokerXml.replace("stompPrefixes=true;", "");
         brokerXml.replace("admin.host:127.0.0.1", "admin.host:0.0.0.0");
+        assertThat(report(home)).doesNotContain("Routing");
         Files.delete(home.configurationFiles().revision());
-        brokerXml.replace("<auto-delete-queues>false</auto-delete-queues>", "");
+        brokerXml.replace("<auto-delete-queues>false</auto-delete-queues>", "<!-- $0 -->");
 
         assertThat(report(home))
                 .contains("new defaults: auto-delete-queues\n", "stompPrefixes=true: core\n", "(Metrics)", "3 shards")

@@ -135,6 +135,15 @@ public final class BrokerDocument {
         return new BrokerDocument(core.withChildren(List.copyOf(sections.values())), List.of());
     }
 
+    /** Returns the names of the address settings that the document has for exactly this match. */
+    public List<String> addressSettingsOf(String match) {
+        return core().descendants("address-setting").stream()
+                .filter(setting -> setting.attribute("match").equals(match))
+                .flatMap(setting -> setting.children().stream())
+                .map(XmlElement::name)
+                .toList();
+    }
+
     private Set<String> bridgeConnectors() {
         return core.child("bridges").stream()
                 .flatMap(bridges -> bridges.descendants("connector-ref").stream())

@@ -3,7 +3,6 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
-import io.quorummq.core.credential.Credential;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
@@ -138,8 +137,18 @@ final class InMemoryTopics implements TopicBroker {
     public SubscriptionOwners owners() {
         return new SubscriptionOwners() {
             @Override
-            public Optional<Credential> find(String account) {
-                return Optional.empty();
+            public boolean isBuiltIn(String account) {
+                return false;
+            }
+
+            @Override
+            public boolean isExternal(String account) {
+                return false;
+            }
+
+            @Override
+            public boolean isAdministrator(String account) {
+                return false;
             }
 
             @Override

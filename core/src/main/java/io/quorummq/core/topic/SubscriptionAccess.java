@@ -4,7 +4,6 @@ package io.quorummq.core.topic;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.credential.Credential;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -52,10 +51,7 @@ record SubscriptionAccess(SubscriptionOwners owners, FeatureLevel level, String 
     Optional<SubscriptionOwner> ownerOfChanged(Subscription before, SubscriptionTarget target, Optional<String> named) {
         if (named.isPresent()) {
             var owner = assign(named.get(), target);
-            if (!owner.account().equals(account)
-                    && owners.find(owner.id())
-                            .filter(user -> !user.isExternal())
-                            .isEmpty()) {
+            if (!owner.account().equals(account) && !owners.isBuiltIn(owner.id())) {
                 throw CmqError.PARAMETERS_ERROR.because(OWNER, owner.id(), "the ID of a user in 'credential list'");
             }
             return Optional.of(owner);
@@ -76,7 +72,7 @@ record SubscriptionAccess(SubscriptionOwners owners, FeatureLevel level, String 
         }
         if (!isAdministrator()) {
             throw CmqError.NO_PERMISSION.because(
-                    OWNER, id, "the caller's own ID, because it lacks the role " + Credential.ADMINISTRATOR);
+                    OWNER, id, "the caller's own ID, because it lacks the role quorummq-admin");
         }
         return owners.ownerFor(id);
     }
@@ -86,7 +82,7 @@ record SubscriptionAccess(SubscriptionOwners owners, FeatureLevel level, String 
             return Optional.empty();
         }
         if (target instanceof SubscriptionTarget.HttpTarget
-                && owners.find(account).filter(Credential::isExternal).isPresent()
+                && owners.isExternal(account)
                 && !owners.isManager(account)) {
             throw CmqError.NO_PERMISSION.because(
                     "SecretId",
@@ -98,7 +94,6 @@ record SubscriptionAccess(SubscriptionOwners owners, FeatureLevel level, String 
     }
 
     private boolean isAdministrator() {
-        return account.isEmpty()
-                || owners.find(account).filter(Credential::isAdministrator).isPresent();
+        return account.isEmpty() || owners.isAdministrator(account);
     }
 }

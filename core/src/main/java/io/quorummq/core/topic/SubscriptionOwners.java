@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.topic;
 
-import io.quorummq.core.credential.Credential;
 import java.util.Optional;
 
 /** Looks up the users who own and manage subscriptions. No method blocks. */
 public interface SubscriptionOwners {
-    Optional<Credential> find(String account);
+    boolean isBuiltIn(String account);
+
+    boolean isExternal(String account);
+
+    boolean isAdministrator(String account);
 
     /** Returns the owner that stands for the present user with this account. */
     SubscriptionOwner ownerFor(String account);

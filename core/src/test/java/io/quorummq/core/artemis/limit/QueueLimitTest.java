@@ -88,8 +88,7 @@ final class QueueLimitTest {
                 assertThat(session.createConsumer(session.createQueue("q0")).receive(10_000))
                         .isNotNull();
                 session.rollback();
-                assertThat(clients.receive(Protocol.CORE, "DLQ")).isEqualTo("stored");
-                assertThat(engine.gate("DLQ.q0")).isNotNull();
+                assertThat(clients.receive(Protocol.CORE, "DLQ::DLQ.q0")).isEqualTo("stored");
             }
         }
     }

@@ -14,7 +14,21 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 /** Checks the owners of subscriptions against the current users and permissions. Nothing is cached, as for a send. */
 record EngineSubscriptionOwners(ActiveMQServer server) implements SubscriptionOwners {
     @Override
-    public Optional<Credential> find(String account) {
+    public boolean isBuiltIn(String account) {
+        return find(account).filter(user -> !user.isExternal()).isPresent();
+    }
+
+    @Override
+    public boolean isExternal(String account) {
+        return find(account).filter(Credential::isExternal).isPresent();
+    }
+
+    @Override
+    public boolean isAdministrator(String account) {
+        return find(account).filter(Credential::isAdministrator).isPresent();
+    }
+
+    private Optional<Credential> find(String account) {
         return security().accounts().find(account);
     }
 

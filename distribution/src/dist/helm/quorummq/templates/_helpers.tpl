@@ -56,7 +56,12 @@ then, because it could close the ports of running clients.
 {{- else if lookup "v1" "Service" .Release.Namespace $name -}}
 {{- range (lookup "v1" "Service" .Release.Namespace $name).spec.ports }}{{ if eq .name "https" }}true{{ end }}{{ end -}}
 {{- else if lookup "v1" "Secret" .Release.Namespace (print $name "-id") -}}
-{{- if or $clients.existingSecret (lookup "v1" "Secret" .Release.Namespace (print $name "-client-tls")) }}true{{ end -}}
+{{- $noted := lookup "v1" "Secret" .Release.Namespace (print $name "-id") | dig "metadata" "annotations" "quorummq.io/client-tls" "" -}}
+{{- if $noted -}}
+{{- if eq $noted "true" }}true{{ end -}}
+{{- else if or $clients.existingSecret (lookup "v1" "Secret" .Release.Namespace (print $name "-client-tls")) -}}
+true
+{{- end -}}
 {{- else if .Values.clusterId -}}
 {{- fail "clusterId is set, but tls.clients.enabled is not; set it to true for a new release, or to false to keep the unencrypted ports of an existing one" -}}
 {{- else -}}

@@ -11,7 +11,12 @@ apiVersion: v1
 kind: Secret
 metadata:
   {{- include "quorummq.metadata" (initial .) | nindent 2 }}
-  {{- include "quorummq.kept" . | nindent 2 }}
+  {{- $kept := include "quorummq.kept" . | fromYaml }}
+  {{- if eq (index . 1) "-id" }}
+  {{- /* Tells a reinstalled release which ports its clients use. */}}
+  {{- $_ := set $kept.annotations "quorummq.io/client-tls" (include "quorummq.clientTls" $root | default "false") }}
+  {{- end }}
+  {{- toYaml $kept | nindent 2 }}
 immutable: true
 data:
   {{- range $key, $value := last . }}

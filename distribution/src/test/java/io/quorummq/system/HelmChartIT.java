@@ -117,6 +117,11 @@ final class HelmChartIT {
     void prometheusLogsInOverTlsForTheMetricsOfQueues(boolean clientsHaveTls) throws Exception {
         var objects = render("monitoring.serviceMonitor.enabled=true,tls.clients.enabled=" + clientsHaveTls);
 
+        assertThat(object(objects, "Secret", "quorummq-id")
+                        .map("metadata.annotations")
+                        .get("quorummq.io/client-tls"))
+                .as("what a reinstalled release reads, because both have a certificate")
+                .isEqualTo(String.valueOf(clientsHaveTls));
         var scrape = object(objects, "ServiceMonitor", "quorummq-queues")
                 .list("spec.endpoints")
                 .get(0);

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.protocol.amqp.util.NettyReadable;
 import org.apache.activemq.artemis.protocol.amqp.util.NettyWritable;
@@ -69,6 +70,26 @@ public final class BareSections {
         } finally {
             decoder.setBuffer(null);
         }
+    }
+
+    /** Returns false if no application property has this ASCII name. Searches the encoded bytes and decodes nothing. */
+    public static boolean mayHaveProperty(AMQPStandardMessage message, String name) {
+        var sent = message.getSendBuffer(1, null);
+        if (sent instanceof NettyReadable copy) {
+            copy.getByteBuf().release();
+            return true; // The positions in a copy differ.
+        }
+        var body = AMQPMessageBrokerAccessor.getRemainingBodyPosition(message);
+        for (var at = (body < 0 ? sent.limit() : body) - name.length(); at >= 0; at--) {
+            var matched = 0;
+            while (matched < name.length() && sent.get(at + matched) == name.charAt(matched)) {
+                matched++;
+            }
+            if (matched == name.length()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static ByteBuffer bytesOf(AMQPStandardMessage message) {

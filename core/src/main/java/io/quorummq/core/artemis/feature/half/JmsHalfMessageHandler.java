@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.half;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.message.BareSections;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -71,7 +72,7 @@ public final class JmsHalfMessageHandler {
     private static @Nullable Object stepOf(Message message) {
         if (message instanceof AMQPStandardMessage amqp
                 && AMQPMessageBrokerAccessor.getDecodedApplicationProperties(amqp) == null) {
-            var properties = amqp.getApplicationProperties();
+            var properties = BareSections.mayHaveProperty(amqp, STEP) ? amqp.getApplicationProperties() : null;
             return properties == null || properties.getValue() == null
                     ? null
                     : properties.getValue().get(STEP);

@@ -140,6 +140,7 @@ public final class GateQueue extends ScheduledMessagesQueue
         rules.record(record);
         registry.applied(this, record);
         var isOrdered = QueueAttribute.ORDERED_GROUPS.of(record.attributes()) == 1 && !isNonDestructive();
+        groups.setConfigured(isOrdered);
         if (isOrdered && !groups.isOn()) {
             orderGroups();
         } else if (!isOrdered && groups.isOn()) {
@@ -247,6 +248,9 @@ public final class GateQueue extends ScheduledMessagesQueue
         FilterCorrector.applyToConsumer(consumer, this);
         super.addConsumer(consumer);
         seen.consumerAdded(consumer);
+        if (groups.isImplicit() && !(consumer instanceof LongPollConsumer)) {
+            receiver.groupOrder().watch();
+        }
     }
 
     @Override

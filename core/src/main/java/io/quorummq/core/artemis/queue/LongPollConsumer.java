@@ -40,6 +40,7 @@ public final class LongPollConsumer implements Consumer {
     private final ActiveMQServer server;
     private final LeasedDeliveries deliveries;
     private final ConversionSizeLimit sizes;
+    private final ImplicitGroupOrder groupOrder;
     private final Set<PendingReceive<?>> waiting = new LinkedHashSet<>();
     private final List<Served> served = new ArrayList<>();
     /** All requests that have not been completed yet, in any state. */
@@ -47,7 +48,6 @@ public final class LongPollConsumer implements Consumer {
 
     private boolean attached;
     private int answering;
-    private boolean isOrderingGroups;
     private boolean closing;
     private boolean closed;
     private volatile boolean engineCloses;
@@ -57,6 +57,11 @@ public final class LongPollConsumer implements Consumer {
         this.deliveries = new LeasedDeliveries(queue, server);
         this.queue = queue;
         this.server = server;
+        this.groupOrder = new ImplicitGroupOrder(queue, server.getScheduledPool());
+    }
+
+    ImplicitGroupOrder groupOrder() {
+        return groupOrder;
     }
 
     /** Receives messages for a CMQ caller; see {@link io.quorummq.core.queue.Broker#receive}. */
@@ -146,6 +151,7 @@ public final class LongPollConsumer implements Consumer {
         if (!attached) {
             queue.addConsumer(this);
             attached = true;
+            groupOrder.setReceiving(true);
         }
     }
 
@@ -153,6 +159,7 @@ public final class LongPollConsumer implements Consumer {
         if (attached && waiting.isEmpty() && served.isEmpty() && answering == 0) {
             queue.removeConsumer(this);
             attached = false;
+            groupOrder.setReceiving(false);
         }
     }
 
@@ -204,7 +211,7 @@ public final class LongPollConsumer implements Consumer {
             return HandleStatus.BUSY;
         }
         if (next.reading().needsOrderedGroups() && queue.groups().ignoresGroupOf(ref)) {
-            orderGroups();
+            groupOrder.begin();
             return HandleStatus.BUSY;
         }
         try {
@@ -228,20 +235,6 @@ public final class LongPollConsumer implements Consumer {
             queue.getExecutor().execute(this::respondToServed);
         }
         return HandleStatus.HANDLED;
-    }
-
-    /** Runs after the current delivery loop, whose list of messages it replaces. Delivery then resumes. */
-    private void orderGroups() {
-        if (isOrderingGroups) {
-            return;
-        }
-        isOrderingGroups = true;
-        queue.getExecutor().execute(() -> {
-            synchronized (queue) {
-                isOrderingGroups = false;
-            }
-            queue.orderGroups();
-        });
     }
 
     private @Nullable PendingReceive<?> nextWaiting() {

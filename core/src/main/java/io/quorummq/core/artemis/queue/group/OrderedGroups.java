@@ -30,6 +30,8 @@ public final class OrderedGroups {
     /** Whether an iterator is being opened for other work that the delivery loop runs, such as eviction from a ring. */
     private boolean isListingAll;
 
+    private volatile boolean isConfigured;
+
     /**
      * Replaces the queue's message list. Must be called while the queue is being constructed.
      *
@@ -50,6 +52,17 @@ public final class OrderedGroups {
         return messages.schedule() != null;
     }
 
+    /** Notes whether the queue has the attribute. Without it, groups stay assigned to their consumers. */
+    public void setConfigured(boolean hasAttribute) {
+        isConfigured = hasAttribute;
+        unassignConsumers();
+    }
+
+    /** Returns whether groups are ordered only because they are received over HTTP. */
+    public boolean isImplicit() {
+        return isOn() && !isConfigured;
+    }
+
     /**
      * Starts ordering groups. Messages that are in flight already block their groups. The queue must not be reading
      * pages, and the caller must not hold its monitor.
@@ -65,7 +78,7 @@ public final class OrderedGroups {
             messages.switchOn();
             held.forEach(this::markInFlight);
             table.messages().stream().filter(this::wasReceived).forEach(this::markInFlight);
-            queue.resetAllGroups();
+            unassignConsumers();
             queue.resetAllIterators();
         }
         // Clients cannot be queried under the monitor, so they may have received more messages in between.
@@ -129,7 +142,7 @@ public final class OrderedGroups {
      * can go to any consumer, and a consumer without credit would stop delivery from the whole queue.
      */
     public void unassignConsumers() {
-        if (isOn() && queue.getGroupCount() > 0) {
+        if (isConfigured && isOn() && queue.getGroupCount() > 0) {
             queue.resetAllGroups();
         }
     }

@@ -292,6 +292,27 @@ final class OrderedGroupsTest {
     }
 
     @Test
+    void jmsConsumerGetsAWholeGroupAgainAfterTheLastHttpReceive() throws Exception {
+        var queue = create(false, QueueAttributes.UNSET);
+        queue.send("a1");
+        queue.expect("a1");
+        try (var connection = engine.core()) {
+            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var owner = session.createConsumer(session.createQueue(queue.name()));
+            queue.send("b1", "b2", "b3");
+            assertThat(next(owner)).isEqualTo("b1");
+            var other = session.createConsumer(session.createQueue(queue.name()));
+
+            GroupedQueue.soon().until(() -> !queue.gate().groups().isOn());
+
+            assertThat(List.of(next(owner), next(owner))).containsExactly("b2", "b3");
+            assertThat(other.receiveNoWait()).isNull();
+        }
+        queue.send("a2");
+        queue.expect("b1");
+    }
+
+    @Test
     void purgedMessageThatAConsumerHoldsDoesNotBlockItsGroupWhenOrderingIsSwitchedOn() throws Exception {
         var queue = create(false, QueueAttributes.DEFAULT);
         queue.send("a1");

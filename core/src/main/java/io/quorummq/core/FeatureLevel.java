@@ -122,6 +122,9 @@ public interface FeatureLevel {
     /** The level at which a subscription records its owner. */
     int SUBSCRIPTION_OWNERS = 7;
 
+    /** The level at which STOMP's {@code /queue/} and {@code /topic/} are prefixes on every acceptor. */
+    int STOMP_PREFIXES = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

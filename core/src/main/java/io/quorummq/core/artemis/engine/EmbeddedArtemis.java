@@ -275,7 +275,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new StompConnectionPlugin(
                         context.part(ResourceLimitEngine.class),
                         incomingFlow.frameBytesMax(),
-                        sendPolicy.limits()::storesAsSent),
+                        sendPolicy.limits()::storesAsSent,
+                        context.level()),
                 new AmqpConnectionPlugin(
                         ConsumerRejections::reject,
                         settings.readCoalescing(),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.OffloadedInput;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
@@ -26,15 +28,18 @@ public final class StompConnectionPlugin implements ActiveMQServerConnectionPlug
     private final ResourceLimitEngine limits;
     private final long frameBytesMax;
     private final Predicate<String> storesAsSent;
+    private final FeatureLevel level;
 
     /** The options of each acceptor that has had a STOMP client. */
     private final Map<StompProtocolManager, StompOptions> prepared = new HashMap<>();
 
     /** Creates the plugin. See {@link StompOptions} for the parameters. */
-    public StompConnectionPlugin(ResourceLimitEngine limits, long frameBytesMax, Predicate<String> storesAsSent) {
+    public StompConnectionPlugin(
+            ResourceLimitEngine limits, long frameBytesMax, Predicate<String> storesAsSent, FeatureLevel level) {
         this.limits = limits;
         this.frameBytesMax = frameBytesMax;
         this.storesAsSent = storesAsSent;
+        this.level = level;
     }
 
     @Override
@@ -64,10 +69,12 @@ public final class StompConnectionPlugin implements ActiveMQServerConnectionPlug
                     .map(acceptor -> acceptor.getCombinedParams().get(PREFIXES_OPTION))
                     .anyMatch(value -> Boolean.parseBoolean(String.valueOf(value)));
             var prefixes = manager.getPrefixes();
-            var hasOwn =
-                    prefixes.putIfAbsent(SimpleString.of(StompDestinations.QUEUE_PREFIX), RoutingType.ANYCAST) != null;
+            var implied = Stream.of(StompDestinations.QUEUE_PREFIX, StompDestinations.TOPIC_PREFIX)
+                    .filter(prefix -> !isRequested && !prefixes.containsKey(SimpleString.of(prefix)))
+                    .toList();
+            prefixes.putIfAbsent(SimpleString.of(StompDestinations.QUEUE_PREFIX), RoutingType.ANYCAST);
             prefixes.putIfAbsent(SimpleString.of(StompDestinations.TOPIC_PREFIX), RoutingType.MULTICAST);
-            return new StompOptions(frameBytesMax, !isRequested && !hasOwn, storesAsSent);
+            return new StompOptions(frameBytesMax, implied, storesAsSent, level);
         });
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.stomp;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
@@ -55,7 +56,7 @@ final class StompDestinations {
     void prepareSend(StompFrame send) throws ActiveMQStompException {
         var headers = send.getHeadersMap();
         var replyTo = headers.get(Stomp.Headers.Send.REPLY_TO);
-        if (replyTo != null && !isStoredName(replyTo)) {
+        if (replyTo != null && !isLiteral(replyTo)) {
             headers.put(Stomp.Headers.Send.REPLY_TO, translate(replyTo, TO_JMS));
         }
         choosePrefixes(send);
@@ -82,19 +83,21 @@ final class StompDestinations {
         }
     }
 
-    /** Turns the prefixes off for a frame whose destination is a stored name, and on for any other. */
+    /** Turns the prefixes off for a frame whose destination is a literal name, and on for any other. */
     void choosePrefixes(StompFrame frame) throws ActiveMQStompException {
         var destination = frame.getHeader(Stomp.Headers.Send.DESTINATION);
-        if (destination != null && options.prefersStoredNames()) {
-            ArtemisFields.SESSION_HAS_PREFIXES.set(session, !isStoredName(destination));
+        if (destination != null && !options.impliedPrefixes().isEmpty()) {
+            ArtemisFields.SESSION_HAS_PREFIXES.set(session, !isLiteral(destination));
         }
     }
 
-    /** Returns whether a queue or topic has exactly this name, although it begins with a prefix. */
-    private boolean isStoredName(String destination) throws ActiveMQStompException {
-        if (!options.prefersStoredNames()
-                || !(destination.startsWith(QUEUE_PREFIX) || destination.startsWith(TOPIC_PREFIX))) {
+    /** Returns whether the destination is the whole name of a queue or topic, although it begins with a prefix. */
+    private boolean isLiteral(String destination) throws ActiveMQStompException {
+        if (options.impliedPrefixes().stream().noneMatch(destination::startsWith)) {
             return false;
+        }
+        if (!hasAllPrefixes()) {
+            return true;
         }
         var name = CompositeAddress.extractAddressName(SimpleString.of(destination));
         ArtemisFields.SESSION_HAS_PREFIXES.set(session, false);
@@ -104,6 +107,11 @@ final class StompDestinations {
         } finally {
             ArtemisFields.SESSION_HAS_PREFIXES.set(session, true);
         }
+    }
+
+    /** A leader of release 0.5.0 would create the literal name, and strand what is stored under the name without prefix. */
+    private boolean hasAllPrefixes() {
+        return options.impliedPrefixes().isEmpty() || options.level().allows(FeatureLevel.STOMP_PREFIXES);
     }
 
     private boolean exists(SimpleString name, RemoteNames owners) throws ActiveMQStompException {
@@ -130,7 +138,7 @@ final class StompDestinations {
 
     /** Returns the {@code reply-to} header for a stored reply address. */
     String replyTo(String stored) {
-        return translate(stored, FROM_JMS);
+        return hasAllPrefixes() ? translate(stored, FROM_JMS) : stored;
     }
 
     /** Returns the destination of a frame, including its prefix. */

@@ -281,6 +281,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         ConsumerRejections::reject,
                         settings.readCoalescing(),
                         server.admission()::ratesOf,
+                        sendPolicy,
                         remote(),
                         context.part(ResourceLimitEngine.class),
                         context.budget(),

@@ -4,13 +4,18 @@ package io.quorummq.core.artemis.connection.flow;
 import io.netty.channel.ChannelPipeline;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.Confirmation;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.WeakHashMap;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.core.Channel;
 import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.ServerSessionPacketHandler;
 import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImpl;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendLargeMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +25,21 @@ import org.jspecify.annotations.Nullable;
  * sessions queues packets in its own actor.
  */
 final class CoreInput extends FramedInput {
+    /**
+     * The property that takes the confirmation of a large message to its session. Only the last chunk tells it, and
+     * Artemis has by then copied the header to a new message, which shares nothing with it but the values of properties.
+     */
+    private static final SimpleString LARGE_MARK = SimpleString.of("_QMQ_CONFIRMATION");
+
+    /** The confirmation of the send that this thread has begun last. Artemis may replace its message by a large one. */
+    private static final ThreadLocal<Confirmation> SENDING = ThreadLocal.withInitial(() -> Confirmation.UNCERTAIN);
+
     private final RemotingConnectionImpl connection;
     private final Map<?, ?> channels;
     private final SessionExecutors executors = new SessionExecutors();
 
-    /**
-     * Whether the client sends large messages without waiting for a response. This is tracked per connection, because a
-     * large message is a new object by the time it is routed and cannot be marked on arrival.
-     */
-    private volatile boolean sendsLargeMessagesUnconfirmed;
-
-    /** Whether the client sends large messages whose responses it gets later. */
-    private volatile boolean sendsLargeMessagesAsynchronously;
+    /** The {@link #LARGE_MARK} of the large message that each session is receiving. Used only on the event loop. */
+    private final Map<Object, byte[]> unfinished = new WeakHashMap<>();
 
     private volatile boolean blocksOnAcks;
 
@@ -42,30 +50,54 @@ final class CoreInput extends FramedInput {
     }
 
     void onMessage(SessionSendMessage packet) {
-        if (!packet.isRequiresResponse() && packet.getPacketSize() > ORDINARY_FRAME_BYTES_MAX) {
-            sendsLargeMessagesUnconfirmed = true;
-        }
-        if (!packet.isRequiresResponse()) {
-            Confirmation.NONE.mark(packet.getMessage());
-        } else if (isAsynchronous(packet) && !packet.getMessage().isDurable()) {
-            // With a confirmation window, a non-persistent send asks for a response even if it has no listener.
-            Confirmation.UNCERTAIN.mark(packet.getMessage());
-        }
+        confirmationOfPacket(packet).mark(packet.getMessage());
         addExecutorOf(packet);
+    }
+
+    void onLargeHeader(SessionSendLargeMessage packet) {
+        var mark = new byte[] {codeOf(Confirmation.UNCERTAIN)};
+        packet.getLargeMessage().putBytesProperty(LARGE_MARK, mark);
+        unfinished.put(channels.get(packet.getChannelID()), mark);
     }
 
     void onChunk(SessionSendContinuationMessage packet) {
-        if (!packet.isContinues() && !packet.isRequiresResponse()) {
-            sendsLargeMessagesUnconfirmed = true;
-        } else if (!packet.isContinues() && isAsynchronous(packet)) {
-            sendsLargeMessagesAsynchronously = true;
+        var mark = packet.isContinues() ? null : unfinished.remove(channels.get(packet.getChannelID()));
+        if (mark != null) {
+            mark[0] = codeOf(confirmationOfPacket(packet));
         }
         addExecutorOf(packet);
     }
 
-    /** A client numbers its blocking calls downward from -1. */
-    private static boolean isAsynchronous(Packet packet) {
-        return packet.getCorrelationID() > 0;
+    /** Takes over what was noted on arrival. Runs on the session's thread, before anything else sees the message. */
+    static void beginSend(Message message) {
+        var confirmation = Confirmation.of(message);
+        if (message.isLargeMessage()
+                && message instanceof ICoreMessage
+                && message.removeProperty(LARGE_MARK) instanceof byte[] mark) {
+            confirmation = Arrays.stream(Confirmation.values())
+                    .filter(candidate -> Arrays.equals(mark, new byte[] {codeOf(candidate)}))
+                    .findAny()
+                    .orElse(Confirmation.UNCERTAIN);
+        }
+        // A bridge keeps a rejected message and sends it again, so each attempt would store another dead letter.
+        var isKeptByBridge = confirmation == Confirmation.UNCERTAIN
+                && message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null;
+        SENDING.set(isKeptByBridge ? Confirmation.AWAITED : confirmation);
+    }
+
+    private static byte codeOf(Confirmation confirmation) {
+        return (byte) confirmation.name().charAt(0);
+    }
+
+    /**
+     * With a confirmation window, an asynchronous send asks for a response whether or not it has a listener. A client
+     * numbers its blocking calls downward from -1.
+     */
+    private static Confirmation confirmationOfPacket(Packet packet) {
+        if (!packet.isRequiresResponse()) {
+            return Confirmation.NONE;
+        }
+        return packet.getCorrelationID() > 0 ? Confirmation.UNCERTAIN : Confirmation.AWAITED;
     }
 
     void onBlockingAck() {
@@ -120,8 +152,6 @@ final class CoreInput extends FramedInput {
 
     @Override
     public Confirmation confirmationOf(Message message) {
-        var mayBeUnconfirmed =
-                sendsLargeMessagesUnconfirmed || (sendsLargeMessagesAsynchronously && !message.isDurable());
-        return message.isLargeMessage() && mayBeUnconfirmed ? Confirmation.UNCERTAIN : Confirmation.of(message);
+        return SENDING.get();
     }
 }

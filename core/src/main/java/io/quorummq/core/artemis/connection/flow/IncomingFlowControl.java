@@ -13,6 +13,7 @@ import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImpl;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionAcknowledgeMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendLargeMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
 import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
@@ -84,6 +85,9 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
         if (packet instanceof SessionSendMessage message
                 && inputOf(connection.getTransportConnection()) instanceof CoreInput input) {
             input.onMessage(message);
+        } else if (packet instanceof SessionSendLargeMessage header
+                && inputOf(connection.getTransportConnection()) instanceof CoreInput input) {
+            input.onLargeHeader(header);
         } else if (packet instanceof SessionSendContinuationMessage chunk
                 && inputOf(connection.getTransportConnection()) instanceof CoreInput input) {
             input.onChunk(chunk);

@@ -31,6 +31,11 @@ public final class UnconfirmedProducers {
 
     private UnconfirmedProducers() {}
 
+    /** Must be called first for each message that a session of the core protocol sends. */
+    public static void beginCoreSend(Message message) {
+        CoreInput.beginSend(message);
+    }
+
     /** Returns whether the client learns that the message, which it is sending, was rejected. */
     public static Confirmation confirmationOf(RemotingConnection connection, Message message) {
         var throttle = IncomingFlowControl.throttleOf(connection.getTransportConnection());

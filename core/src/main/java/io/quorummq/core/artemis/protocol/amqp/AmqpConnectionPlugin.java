@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.protocol.amqp;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.memory.MemoryBudget;
 import java.time.Duration;
@@ -30,6 +31,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
     private final RemoteEngine remote;
     private final ResourceLimitEngine limits;
     private final Semaphore busyConnections;
+    private final SendPolicy policy;
     private final FeatureLevel level;
 
     /**
@@ -42,6 +44,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             BiConsumer<ServerConsumer, MessageReference> refusals,
             Duration coalescing,
             BiFunction<RemotingConnection, @Nullable SimpleString, SendRateLimits> rates,
+            SendPolicy policy,
             RemoteEngine remote,
             ResourceLimitEngine limits,
             MemoryBudget budget,
@@ -50,6 +53,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
         this.limits = limits;
         this.busyConnections = FrameBufferSizer.busyConnections(budget);
         this.rates = rates;
+        this.policy = policy;
         this.level = level;
         this.coalescing = coalescing;
         this.refusals = refusals;
@@ -63,8 +67,8 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             context.addEventHandler(new LinkSelectorRewriter());
             var steps = new BlockingSteps(context);
             context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote, steps));
-            context.addEventHandler(
-                    new LinkRoutingHandler(context, address -> rates.apply(connection, address), level, remote));
+            context.addEventHandler(new LinkRoutingHandler(
+                    context, address -> rates.apply(connection, address), policy, level, remote));
             context.addEventHandler(new CoordinatorInstaller(context));
             context.addEventHandler(new IdleTimeoutHandler(context));
             var usage = limits.of(connection);

@@ -7,6 +7,7 @@ import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPF
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,16 +38,19 @@ final class LinkRoutingHandler implements EventHandler {
 
     private final AMQPConnectionContext connection;
     private final Function<@Nullable SimpleString, SendRateLimits> rates;
+    private final SendPolicy policy;
     private final FeatureLevel level;
     private final RemoteEngine remote;
 
     LinkRoutingHandler(
             AMQPConnectionContext connection,
             Function<@Nullable SimpleString, SendRateLimits> rates,
+            SendPolicy policy,
             FeatureLevel level,
             RemoteEngine remote) {
         this.remote = remote;
         this.rates = rates;
+        this.policy = policy;
         this.level = level;
         this.connection = connection;
     }
@@ -117,7 +121,7 @@ final class LinkRoutingHandler implements EventHandler {
                 if (check != null) {
                     check.throwRejection();
                 }
-                return new RateLimitedReceiver(connection, session, link, rates, level);
+                return new RateLimitedReceiver(connection, session, link, rates, policy, level);
             });
         } catch (Exception e) {
             throw new IllegalStateException(e);

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.queue.send.RejectedSends;
+import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RateLimitedReceiver extends ProtonServerReceiverContext {
     private final Function<@Nullable SimpleString, SendRateLimits> rates;
+    private final SendPolicy policy;
     private final FeatureLevel level;
     private final @Nullable AmqpInput input;
     private long lastBytes = Long.MAX_VALUE;
@@ -47,9 +49,11 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
             AMQPSessionContext session,
             Receiver receiver,
             Function<@Nullable SimpleString, SendRateLimits> rates,
+            SendPolicy policy,
             FeatureLevel level) {
         super(session.getSessionSPI(), connection, session, receiver);
         this.rates = rates;
+        this.policy = policy;
         this.level = level;
         this.input = IncomingFlowControl.amqpInputOf(
                 connection.getConnectionCallback().getTransportConnection());
@@ -112,7 +116,7 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
             if (message != null && rejection instanceof ActiveMQAMQPNotFoundException) {
                 var client = connection.getConnectionCallback().getProtonConnectionDelegate();
                 sessionSPI.execute(
-                        () -> RejectedSends.settleEarly(protonSession.getServer(), client, message, rejection));
+                        () -> RejectedSends.settleEarly(protonSession.getServer(), policy, client, message, rejection));
             } else {
                 disconnect(String.valueOf(rejection.getMessage()));
             }

@@ -77,6 +77,10 @@ public final class ClientAdmission {
         return wildcardQueues;
     }
 
+    SendPolicy sendPolicy() {
+        return policy;
+    }
+
     TenantEngine tenants() {
         return context.part(TenantEngine.class);
     }

@@ -60,6 +60,11 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         return DeletionRules.isJmsSession(server, session);
     }
 
+    @Override
+    public void beforeSend(Message message) {
+        UnconfirmedProducers.beginCoreSend(message);
+    }
+
     /** An error for each message would only be logged. */
     @Override
     public boolean rejectsSendsInFailedTransaction() {

@@ -54,7 +54,7 @@ record SessionSendRules(
             Sender artemis)
             throws Exception {
         var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
-        return new RejectedSends(server, session)
+        return new RejectedSends(server, session, admission.sendPolicy())
                 .run(
                         tx,
                         named == null ? null : session.removePrefix(named),
@@ -65,7 +65,7 @@ record SessionSendRules(
     /** Rejects the message of a producer that exceeds the limit on producers. */
     RoutingStatus rejectUncounted(@Nullable Transaction tx, Message message, LimitExceededException reason)
             throws Exception {
-        return new RejectedSends(server, session).run(tx, null, message, () -> {
+        return new RejectedSends(server, session, admission.sendPolicy()).run(tx, null, message, () -> {
             throw failTransaction(tx, usage.connection().reportToClient(reason));
         });
     }

@@ -46,6 +46,12 @@ public final class MemoryAlarmRule {
         IncomingFlowControl.throttle(session.getRemotingConnection());
     }
 
+    void requireClear() throws SendRejectedException {
+        if (alarm.isRaised()) {
+            throw SendRejectedException.forCapacity(alarm.reason());
+        }
+    }
+
     /** Admits a CMQ request that sends the given number of bytes, or rejects it with an error that callers retry. */
     void admit(LongSupplier bytes) {
         switch (alarm.state()) {

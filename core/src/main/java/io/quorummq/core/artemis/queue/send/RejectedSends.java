@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Decides what follows from a rejected send, so that none looks successful. If its producer cannot be told, the message
  * becomes a dead letter. Where that would bypass a permission or a limit, the connection is closed instead.
  */
-public record RejectedSends(ActiveMQServer server, ServerSession session) {
+public record RejectedSends(ActiveMQServer server, ServerSession session, SendPolicy policy) {
     private static final Logger LOG = LoggerFactory.getLogger(RejectedSends.class);
     private static final int CAUSE_CHARACTERS_MAX = 300;
 
@@ -67,11 +67,11 @@ public record RejectedSends(ActiveMQServer server, ServerSession session) {
 
     /** Settles an unconfirmed message that was rejected before a session had it. All sessions of a client have one user. */
     public static void settleEarly(
-            ActiveMQServer server, RemotingConnection client, Message message, Exception rejection) {
+            ActiveMQServer server, SendPolicy policy, RemotingConnection client, Message message, Exception rejection) {
         var address = message.getAddressSimpleString();
         server.getSessions(client.getID().toString()).stream()
                 .findAny()
-                .ifPresent(session -> new RejectedSends(server, session)
+                .ifPresent(session -> new RejectedSends(server, session, policy)
                         .settle(address == null ? null : session.removePrefix(address), message, rejection));
         UnstoredMessages.deleteBody(message);
     }
@@ -126,6 +126,7 @@ public record RejectedSends(ActiveMQServer server, ServerSession session) {
                             CompositeAddress.isFullyQualified(destination) ? queue : null,
                             CheckType.SEND,
                             session);
+            policy.admitDeadLetter(address, message);
             return DeadLetters.of(server)
                     .storeUndeliverableCopy(
                             message, new Undeliverable(destination, causeOf(rejection), false, false), null);

@@ -64,6 +64,15 @@ public final class SendPolicy {
         }
     }
 
+    /**
+     * Counts the dead letter of a rejected send against the tenant's rate limits, or throws. The send may have been rejected
+     * before it reached them or the memory alarm.
+     */
+    void admitDeadLetter(SimpleString address, Message message) throws SendRejectedException {
+        limits.alarm().requireClear();
+        ClientSend.rateLimits(tenantOf(address, null), null).admit(message);
+    }
+
     /** Returns the tenant that owns an address. */
     public TenantName ownerOf(String address) {
         return context.part(TenantEngine.class).owners().of(address);

@@ -5,6 +5,7 @@ import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_3_1_1;
 import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_5;
 import static io.quorummq.core.artemis.engine.TestEngine.CREDENTIAL;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.activemq.artemis.api.core.Message.HDR_BRIDGE_DUPLICATE_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +19,8 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.TenantName;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -28,8 +31,12 @@ import jakarta.jms.TextMessage;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
+import org.apache.activemq.artemis.api.core.client.SendAcknowledgementHandler;
+import org.apache.activemq.artemis.core.paging.impl.PagingManagerImpl;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -99,8 +106,123 @@ final class RejectedSendsTest {
     }
 
     @Test
-    void producerThatIsToldLeavesNoDeadLetter() throws Exception {
+    void listenerGetsTheErrorBesideTheDeadLetter() throws Exception {
         assertThat(sendAsynchronously(WINDOWED)).isCompletedExceptionally();
+
+        assertDeadLetter(OVERSIZED, "small", "maximum message size");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2000, 400_000})
+    void persistentMessageThatDoesNotBlockBecomesADeadLetter(int bytes) throws Exception {
+        try (var connection = connect(WINDOWED + "&blockOnDurableSend=false", CREDENTIAL)) {
+            var session = connection.createSession();
+            session.createProducer(session.createQueue("small")).send(session.createTextMessage("x".repeat(bytes)));
+
+            assertDeadLetter("x".repeat(bytes), "small", "maximum message size");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CORE, WINDOWED})
+    void blockingLargeSendGetsOnlyTheErrorAfterAnUnconfirmedOne(String url) throws Exception {
+        var body = "y".repeat(400_000);
+        try (var connection = connect(url, CREDENTIAL)) {
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue("small"));
+            producer.send(session.createTextMessage(body), DeliveryMode.NON_PERSISTENT, Message.DEFAULT_PRIORITY, 0);
+
+            assertThatThrownBy(() -> producer.send(session.createTextMessage(body + "z")))
+                    .hasMessageContaining("maximum message size");
+
+            assertDeadLetter(body, "small", "maximum message size");
+        }
+    }
+
+    @Test
+    void bridgedMessageGetsOnlyTheError() throws Exception {
+        try (var locator = ActiveMQClient.createServerLocator(WINDOWED.formatted(engine.port()));
+                var factory = locator.createSessionFactory();
+                var session = factory.createSession(
+                        CREDENTIAL.secretId(), CREDENTIAL.secretKey(), false, true, true, false, 1)) {
+            var message = session.createMessage(false);
+            message.putExtraBytesProperty(HDR_BRIDGE_DUPLICATE_ID, new byte[24]);
+            var failure = new CompletableFuture<Exception>();
+
+            session.createProducer("missing").send(message, new SendAcknowledgementHandler() {
+                @Override
+                public void sendAcknowledged(org.apache.activemq.artemis.api.core.Message sent) {}
+
+                @Override
+                public void sendFailed(org.apache.activemq.artemis.api.core.Message sent, Exception error) {
+                    failure.complete(error);
+                }
+            });
+
+            assertThat(failure.get(20, TimeUnit.SECONDS)).hasMessageContaining("missing");
+        }
+    }
+
+    @Test
+    void memoryAlarmEndsTheConnectionInsteadOfStoringADeadLetter() throws Exception {
+        try (var connection = connect(PRESETTLED, CREDENTIAL)) {
+            var failure = failureOf(connection);
+            var session = connection.createSession();
+            var producer = session.createProducer(null);
+            engine.alarm().measured(engine.alarm().raiseBytes());
+
+            producer.send(session.createQueue("missing"), session.createTextMessage("lost"));
+
+            assertThat(failure).succeedsWithin(20, TimeUnit.SECONDS);
+        } finally {
+            engine.alarm().measured(0);
+        }
+    }
+
+    @Test
+    void deadLettersCountAgainstTheRateOfTheTenant(@TempDir Path home) throws Exception {
+        try (var limited = TestEngine.withBrokerXml(home, xml -> xml.replace("</address-settings>", SETTINGS))) {
+            TestEngine.now(
+                    limited.broker().tenants().orElseThrow().limit(TenantName.DEFAULT, Map.of(Quota.BYTES, 1024L)));
+            var factory = new JmsConnectionFactory(PRESETTLED.formatted(limited.port()));
+            try (var connection = factory.createConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey())) {
+                var session = connection.createSession();
+                var tenant = limited.gate("DLQ").rules().tenant();
+
+                session.createProducer(null)
+                        .send(session.createQueue("missing"), session.createTextMessage("x".repeat(50_000)));
+
+                await().until(() -> tenant.rate().nanosUntilFree() > 0);
+            }
+        }
+    }
+
+    @Test
+    void fullDiskEndsTheConnection(@TempDir Path home) throws Exception {
+        try (var full = TestEngine.inMemory(home);
+                var connection = full.core()) {
+            var failure = failureOf(connection);
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue("orders"));
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            producer.send(session.createTextMessage("obtains credit"));
+            var setDiskFull = PagingManagerImpl.class.getDeclaredMethod("setDiskFull", boolean.class);
+            setDiskFull.setAccessible(true);
+
+            await().ignoreExceptions().until(() -> {
+                if (!failure.isDone()) {
+                    setDiskFull.invoke(full.server().getPagingManager(), true);
+                    producer.send(session.createTextMessage("more"));
+                }
+                return failure.isDone();
+            });
+
+            assertThat(full.gate("DLQ").getMessageCount()).isZero();
+        }
+    }
+
+    @Test
+    void producerThatIsToldLeavesNoDeadLetter() throws Exception {
         for (var url : List.of(CORE + "?blockOnNonDurableSend=true", WINDOWED + "&blockOnNonDurableSend=true")) {
             try (var connection = connect(url, CREDENTIAL)) {
                 assertThatThrownBy(() -> sendUnconfirmed(connection, "small", OVERSIZED))
@@ -180,6 +302,15 @@ final class RejectedSendsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {WINDOWED, WINDOWED + "&reconnectAttempts=-1&retryInterval=50"})
+    void listenerGetsAnErrorWhenTheConnectionEnds(String url) throws Exception {
+        var reader = new Credential("AKIDreader", "keyOfTheTestUser").withRoles(List.of("quorummq-consume:small"));
+        engine.credentials().put(reader.secretId(), reader);
+
+        assertThat(sendAsynchronously(url, reader)).isCompletedExceptionally();
+    }
+
     private static CompletableFuture<JMSException> failureOf(Connection connection) throws JMSException {
         var failure = new CompletableFuture<JMSException>();
         connection.setExceptionListener(failure::complete);
@@ -200,8 +331,12 @@ final class RejectedSendsTest {
     }
 
     private static CompletableFuture<Message> sendAsynchronously(String url) throws JMSException {
+        return sendAsynchronously(url, CREDENTIAL);
+    }
+
+    private static CompletableFuture<Message> sendAsynchronously(String url, Credential login) throws JMSException {
         var done = new CompletableFuture<Message>();
-        try (var connection = connect(url, CREDENTIAL)) {
+        try (var connection = connect(url, login)) {
             var session = connection.createSession();
             session.createProducer(session.createQueue("small"))
                     .send(session.createTextMessage(OVERSIZED), new CompletionListener() {

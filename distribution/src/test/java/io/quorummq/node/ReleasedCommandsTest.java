@@ -18,6 +18,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +28,9 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** Tests that a node has every command of the released versions, with the same target, arguments and response. */
 final class ReleasedCommandsTest {
+    /** Release 0.5.0 takes these for false if they are missing. They served the automatic spreading of tenants. */
+    private static final Set<String> REMOVED = Set.of("maySpread", "keptWhole");
+
     private static Node node;
 
     @BeforeAll
@@ -62,7 +66,7 @@ final class ReleasedCommandsTest {
 
         assertThat(type.target()).isEqualTo(target);
         assertThat(resend(type, shortest)).isEqualTo(shortest);
-        assertThat(resend(type, longest)).isEqualTo(longest);
+        assertThat(resend(type, longest)).isEqualTo(with(shortest, withoutRemoved(optional)));
     }
 
     @ParameterizedTest
@@ -84,7 +88,11 @@ final class ReleasedCommandsTest {
     /** Compares JSON values. An object may have gained members, because a released version ignores them. */
     private static void assertIncludes(String path, @Nullable Object written, @Nullable Object released) {
         if (released instanceof Map<?, ?> expected && written instanceof Map<?, ?> actual) {
-            expected.forEach((member, value) -> assertIncludes(path + "." + member, actual.get(member), value));
+            expected.forEach((member, value) -> {
+                if (!REMOVED.contains(member)) {
+                    assertIncludes(path + "." + member, actual.get(member), value);
+                }
+            });
         } else if (released instanceof List<?> expected && written instanceof List<?> actual) {
             assertThat(actual).as(path).hasSameSizeAs(expected);
             for (var i = 0; i < expected.size(); i++) {
@@ -93,6 +101,10 @@ final class ReleasedCommandsTest {
         } else {
             assertThat(written).as(path).isEqualTo(released);
         }
+    }
+
+    private static @Nullable String withoutRemoved(@Nullable String arguments) {
+        return arguments == null ? null : arguments.replaceAll(" (" + String.join("|", REMOVED) + ")=true", "");
     }
 
     /** An argument without a value in the table has its name as its value. */

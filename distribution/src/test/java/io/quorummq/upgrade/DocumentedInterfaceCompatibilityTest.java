@@ -54,7 +54,8 @@ final class DocumentedInterfaceCompatibilityTest {
 
     private static final long HEAP_BYTES = 1L << 30;
     private static final Pattern PROPERTY = Pattern.compile("\\$\\{quorummq[^}]+}");
-    private static final Set<String> CLUSTER_STATUS = Set.of("quorummq cluster status --json", "REST GET /cluster");
+    private static final Set<String> CLUSTER_STATUS =
+            Set.of("quorummq cluster status --json", "quorummq status --json", "REST GET /cluster");
 
     private final ReleaseFixtures release;
 
@@ -91,6 +92,8 @@ final class DocumentedInterfaceCompatibilityTest {
             for (var line : lines("session.txt")) {
                 var request = Session.request(line);
                 var former = new ArrayList<>(words(line.substring(request.length() + " => ".length())));
+                // No cluster spreads tenants by itself any longer.
+                former.remove("automaticSpread");
                 if (CLUSTER_STATUS.contains(request)) {
                     // A node reads its version from the manifest of its JAR file, which a node in this process lacks.
                     former.remove("version");

@@ -74,9 +74,10 @@ public final class ClusterCredentialStore implements Credentials {
         return text(lines.changedAll(change));
     }
 
-    /** Throws {@link CredentialException} unless every line names the roles of its credential. */
-    public void requireRoles() {
+    /** Throws {@link CredentialException} unless every line names its roles and has keys that a new cluster accepts. */
+    public void requireValidSeed() {
         lines.requireRoles();
+        list().forEach(user -> user.keys().forEach(key -> NewKeys.checked(user.secretId(), key)));
     }
 
     /**

@@ -25,7 +25,7 @@ final class ImplicitAccessTest {
 
         var named = storeOf(new ImplicitAccess(areRolesEnforced, hasSubstitute).translate(stored));
 
-        named.requireRoles();
+        named.requireValidSeed();
         assertThat(named.list().stream()
                         .map(user -> String.join(",", user.roles()))
                         .collect(Collectors.joining("; ")))

@@ -13,6 +13,7 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.artemis.configuration.ConfigurationCheck;
 import io.quorummq.core.artemis.configuration.DataShardSettings;
+import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.file.DurableFile;
@@ -22,6 +23,7 @@ import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.identity.IdentityFiles;
 import io.quorummq.replication.peer.TlsFiles;
 import io.quorummq.rest.CmqBridge;
 import io.quorummq.rest.http.CmqHttpServer;
@@ -58,7 +60,7 @@ public final class InstanceValidator {
             collectErrors(() -> ClusterConfiguration.read(home.cluster()));
             collectErrors(this::readTls);
             if (Files.exists(home.credentials())) {
-                collectErrors(() -> CredentialFile.open(home.credentials(), System::nanoTime));
+                collectErrors(this::readCredentials);
             }
         }
     }
@@ -193,6 +195,18 @@ public final class InstanceValidator {
             CmqHttpServer.check(RestSettings.of(configuration.pluginSettings(new CmqBridge()), budget));
         } catch (EndpointException e) {
             throw new ConfigurationException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Those of a node that founds a cluster become the cluster's, and must meet the rules for new users. */
+    private void readCredentials() {
+        CredentialFile.open(home.credentials(), System::nanoTime);
+        var identity = new IdentityFiles(home.data());
+        if (identity.token().isPresent() && identity.identity().isEmpty() && !identity.holdsShards()) {
+            new DurableFile(home.credentials())
+                    .read()
+                    .ifPresent(text ->
+                            new ClusterCredentialStore(home.credentials().toString(), text).requireValidSeed());
         }
     }
 

@@ -223,6 +223,17 @@ final class CheckCommandTest {
     }
 
     @Test
+    void firstUserWithoutAGrantIsAnError() throws IOException {
+        var home = directory.resolve("home");
+        assertThat(run("create", home.toString())).isZero();
+        Files.writeString(home.resolve("etc/credential"), "app keyOfTheTestUser\n", StandardOpenOption.APPEND);
+
+        assertThat(run("check", home.toString())).isEqualTo(2);
+
+        assertThat(out.toString()).contains("user app needs a grant");
+    }
+
+    @Test
     void secondElementOfAPluginIsAnError() throws IOException {
         var home = directory.resolve("home");
         assertThat(run("create", home.toString())).isZero();

@@ -13,7 +13,6 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.credential.ImplicitAccess;
-import io.quorummq.core.credential.NewKeys;
 import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.tenant.TenantName;
@@ -177,8 +176,7 @@ public final class ClusterCredentials implements Credentials {
     /** Throws {@link ConfigurationException} if the initial credentials have a user without a grant, or a short key. */
     void requireValidSeed() {
         try {
-            book.requireRoles();
-            book.list().forEach(user -> user.keys().forEach(key -> NewKeys.checked(user.secretId(), key)));
+            book.requireValidSeed();
         } catch (CredentialException e) {
             throw new ConfigurationException(String.valueOf(e.getMessage()), e);
         }

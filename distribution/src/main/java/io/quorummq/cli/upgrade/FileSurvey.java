@@ -109,8 +109,7 @@ final class FileSurvey {
                 ? BrokerDocument.parse(
                         ConfigRevision.parse(TextFile.read(revision)).xml())
                 : BrokerDocument.read(home.brokerXml(), home.directory());
-        var settings = document.addressSettingsOf(
-                configuration.artemis().getWildcardConfiguration().getAnyWordsString());
+        var settings = document.addressSettingsOf("#");
         check.add(
                 UpgradeStep.ROUTING,
                 "these settings for all addresses are missing, and get new defaults",
@@ -126,17 +125,9 @@ final class FileSurvey {
     }
 
     private void findStompAcceptors() {
-        var stomp = configuration.acceptorsOf("STOMP").stream()
-                .map(BrokerConfiguration.Acceptor::name)
-                .toList();
         check.add(
                 UpgradeStep.STOMP_PREFIXES,
                 "these acceptors serve STOMP without stompPrefixes=true",
-                configuration.artemis().getAcceptorConfigurations().stream()
-                        .filter(acceptor -> !Boolean.parseBoolean(
-                                String.valueOf(acceptor.getCombinedParams().get("stompPrefixes"))))
-                        .map(acceptor -> acceptor.getName())
-                        .filter(stomp::contains)
-                        .toList());
+                configuration.acceptorsWithout("STOMP", "stompPrefixes"));
     }
 }

@@ -526,6 +526,16 @@ public final class BrokerConfiguration {
                 .toList();
     }
 
+    /** Returns the names of the acceptors that serve the protocol, and whose option is not true. */
+    public List<String> acceptorsWithout(String protocol, String option) {
+        return artemis.getAcceptorConfigurations().stream()
+                .filter(acceptor -> AcceptorProtocols.serves(acceptor, protocol))
+                .filter(acceptor -> !Boolean.parseBoolean(
+                        String.valueOf(acceptor.getCombinedParams().get(option))))
+                .map(TransportConfiguration::getName)
+                .toList();
+    }
+
     private static Acceptor acceptor(TransportConfiguration configuration) {
         var params = configuration.getParams();
         return new Acceptor(

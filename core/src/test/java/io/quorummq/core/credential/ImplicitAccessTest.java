@@ -25,7 +25,7 @@ final class ImplicitAccessTest {
 
         var named = storeOf(new ImplicitAccess(areRolesEnforced, hasSubstitute).translate(stored));
 
-        named.requireValidSeed();
+        assertThat(named.text().lines()).allMatch(line -> line.contains("roles="));
         assertThat(named.list().stream()
                         .map(user -> String.join(",", user.roles()))
                         .collect(Collectors.joining("; ")))

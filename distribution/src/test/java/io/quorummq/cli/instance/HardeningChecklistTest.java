@@ -167,6 +167,8 @@ final class HardeningChecklistTest {
     void commandReportsFailedItemsWithoutKeysUnlessTheyAreSkipped() throws IOException {
         assertThat(check("--production")).as(output).isZero();
         assertThat(output).contains("0 failed", "note: All client ports are on loopback");
+        // Only a cluster that exists already can have such a user.
+        Files.delete(home.data().resolve("bootstrap.properties"));
         addCredential("weak hunter2");
 
         assertThat(check("--production")).isOne();

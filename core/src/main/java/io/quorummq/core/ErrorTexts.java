@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * of an exception that it wraps, or as a line of the cluster status. The latter two are written with these constants.
  */
 public final class ErrorTexts {
+    /** The explanation of the error for a signed request whose credential has no plaintext key. */
+    public static final String KEY_IS_HASHED = "the key is stored as a hash, so it cannot sign";
+
     public static final String RESOURCE_LIMIT = "Resource limit exceeded";
     public static final String MEMORY_ALARM = "the memory alarm is raised: ";
     public static final String CANNOT_SERVE = "cannot serve JMS and AMQP";
@@ -95,6 +98,11 @@ public final class ErrorTexts {
     /** Returns whether a node of the first release has failed a request because its cluster has a higher feature level. */
     public static boolean isTooOld(Throwable failure) {
         return String.valueOf(failure.getMessage()).contains(TOO_OLD);
+    }
+
+    /** Returns whether a response of the CMQ API ends with {@link #KEY_IS_HASHED}. */
+    public static boolean isKeyHashed(String message) {
+        return message.endsWith("(" + KEY_IS_HASHED + ")");
     }
 
     /** Returns whether an exception of Artemis reports an exceeded limit, which may be that of another shard. */

@@ -49,6 +49,7 @@ final class OwnershipTest extends SharedNodeTestBase {
             </security-settings>
             <address-settings>""";
     private static final String APP = "--role=app";
+    private static final String NO_GRANT = "--role=unused";
     private static final String ADMINISTRATOR = "--role=quorummq-admin";
 
     private ServerLocator locator;
@@ -124,7 +125,7 @@ final class OwnershipTest extends SharedNodeTestBase {
 
     @Test
     void withoutPermissionOnlyGeneratedTemporaryQueuesCanBeCreated() throws Exception {
-        var core = core(shared.user("default", ""));
+        var core = core(shared.user("default", NO_GRANT));
         var random = UUID.randomUUID().toString();
 
         for (var queue : List.of(
@@ -159,8 +160,8 @@ final class OwnershipTest extends SharedNodeTestBase {
 
     @Test
     void onlyCreatorCanDeleteTemporaryQueue() throws Exception {
-        var creator = core(shared.user("default", ""));
-        var other = core(shared.user("default", ""));
+        var creator = core(shared.user("default", NO_GRANT));
+        var other = core(shared.user("default", NO_GRANT));
         var name = UUID.randomUUID().toString();
         creator.createQueue(nonDurable(name, name).setTemporary(true));
 
@@ -172,7 +173,7 @@ final class OwnershipTest extends SharedNodeTestBase {
     @ParameterizedTest
     @EnumSource
     void temporaryQueuesAndTopicsNeedNoPermission(Jms client) throws Exception {
-        for (var user : List.of(shared.user("default", ""), shared.tenant(""))) {
+        for (var user : List.of(shared.user("default", NO_GRANT), shared.user(shared.tenant("").tenant, NO_GRANT))) {
             var session = user.session(client);
             var queue = session.createTemporaryQueue();
             for (var temporary : List.of(queue, session.createTemporaryTopic())) {
@@ -187,7 +188,7 @@ final class OwnershipTest extends SharedNodeTestBase {
 
     @Test
     void aConnectionIdPrefixWithADotNeedsNoPermissionForTemporaryQueuesAndTopics() throws Exception {
-        try (var connection = openWire(shared.user("default", ""), "billing.example.com")) {
+        try (var connection = openWire(shared.user("default", NO_GRANT), "billing.example.com")) {
             var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
             var queue = session.createTemporaryQueue();
             assertThat(queue.getQueueName()).startsWith("billing.example.com");
@@ -203,7 +204,7 @@ final class OwnershipTest extends SharedNodeTestBase {
 
     @Test
     void aConnectionIdPrefixGivesNoAccessToWildcardSubscribers() throws Exception {
-        var user = shared.user("default", "");
+        var user = shared.user("default", NO_GRANT);
         var administrator = shared.user("default", ADMINISTRATOR);
         try (var connection = openWire(user, "orders.app")) {
             var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
@@ -247,7 +248,7 @@ final class OwnershipTest extends SharedNodeTestBase {
 
     @Test
     void replyToTemporaryQueueOfPreviousLeaderCreatesNoAddress() throws Exception {
-        var user = shared.user("default", "");
+        var user = shared.user("default", NO_GRANT);
         var session = user.session(Jms.AMQP);
         var gone = UUID.randomUUID().toString();
 

@@ -235,7 +235,9 @@ final class TenantIsolationTest extends SharedNodeTestBase {
     private String stomp(User user, String address) throws IOException {
         try (var socket = new Socket("127.0.0.1", shared.node.port(Port.CORE))) {
             var frames = new Scanner(socket.getInputStream(), UTF_8).useDelimiter("\0");
-            socket.getOutputStream().write(("CONNECT\nlogin:" + user.id + "\npasscode:key\n\n\0").getBytes(UTF_8));
+            socket.getOutputStream()
+                    .write(("CONNECT\nlogin:" + user.id + "\npasscode:" + SharedTenantNode.KEY + "\n\n\0")
+                            .getBytes(UTF_8));
             assertThat(frames.next()).contains("CONNECTED");
             socket.getOutputStream().write(("SEND\nreceipt:1\ndestination:" + address + "\n\nx\0").getBytes(UTF_8));
             return frames.next();

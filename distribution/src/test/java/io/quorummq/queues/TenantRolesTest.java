@@ -27,7 +27,7 @@ final class TenantRolesTest extends SharedNodeTestBase {
         shared.command("tenant create acme");
         shared.command("queue create orders --tenant acme");
         var administrator = shared.user("acme", "--role=quorummq-admin");
-        assertThat(shared.user("acme", "").outcome("SendMessage queueName=orders msgBody=x"))
+        assertThat(shared.user("acme", "--role=").outcome("SendMessage queueName=orders msgBody=x"))
                 .isEqualTo("4000/10461");
         assertThat(shared.user("acme", "--role=app").outcome("SendMessage queueName=orders msgBody=x"))
                 .isEqualTo("ok");

@@ -3,8 +3,11 @@ package io.quorummq.upgrade;
 
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
+import io.quorummq.replication.ReplicationSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -23,12 +26,16 @@ public enum ReleaseFixtures {
     private final String version;
     private final int level;
     private final PortSettings ports;
+    private final int portOffset;
+    private final int raftPort;
     private final int pushPort;
 
     ReleaseFixtures(String version, int level, int portOffset, int raftPort, int pushPort) {
         this.version = version;
         this.level = level;
         this.ports = new PortSettings(portOffset, Map.of(Port.RAFT, raftPort));
+        this.portOffset = portOffset;
+        this.raftPort = raftPort;
         this.pushPort = pushPort;
     }
 
@@ -44,6 +51,23 @@ public enum ReleaseFixtures {
     /** Returns the ports of the first recorded node, which a test may use while it holds the {@link ReleasePorts}. */
     PortSettings ports() {
         return ports;
+    }
+
+    /** Returns the ports of the three recorded nodes, which cannot be changed, and of the push endpoint. */
+    public List<Integer> fixedPorts() {
+        var all = new ArrayList<Integer>();
+        for (var node = 0; node < 3; node++) {
+            for (var port : Port.values()) {
+                all.add(port.defaultNumber() + portOffset + node);
+            }
+            for (var shard = 0; shard < 3; shard++) {
+                all.add(ReplicationSettings.shardPort(raftPort + node, shard));
+            }
+        }
+        if (pushPort != 0) {
+            all.add(pushPort);
+        }
+        return all;
     }
 
     /** Returns the loopback port that the stored push subscription calls, or 0 if there is none. */

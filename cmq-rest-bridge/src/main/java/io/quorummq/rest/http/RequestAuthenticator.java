@@ -2,6 +2,7 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.HttpSignature;
@@ -64,8 +65,8 @@ final class RequestAuthenticator {
         var signed = new SignedRequest(request.method(), request.host(), params.all());
         if (!signatures.verify(credential, signed, paths)) {
             if (credential.plaintextKeys().isEmpty()) {
-                rejections.add(secretId, remoteAddressOf(request), () -> HttpSignature.KEY_IS_HASHED);
-                throw CmqError.AUTHENTICATION_FAILED.explained(HttpSignature.KEY_IS_HASHED);
+                rejections.add(secretId, remoteAddressOf(request), () -> ErrorTexts.KEY_IS_HASHED);
+                throw CmqError.AUTHENTICATION_FAILED.explained(ErrorTexts.KEY_IS_HASHED);
             }
             rejections.add(
                     secretId,

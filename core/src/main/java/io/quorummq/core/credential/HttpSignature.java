@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * when the key changes, because creating one costs more than using it.
  */
 public final class HttpSignature {
-    /** The explanation of the error for a signed request whose credential has no plaintext key. */
-    public static final String KEY_IS_HASHED = "the key is stored as a hash, so it cannot sign";
-
     private static final OmittedValues[] VARIANTS = OmittedValues.values();
 
     private final ThreadLocal<EnumMap<SignatureMethod, KeyedMac>> macs =

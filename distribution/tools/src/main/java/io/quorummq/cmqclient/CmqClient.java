@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cmqclient;
 
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.credential.HttpSignature;
 import io.quorummq.core.tenant.TenantName;
 import java.net.URI;
 import java.time.Duration;
@@ -258,7 +258,7 @@ public final class CmqClient implements AutoCloseable {
             return call.reply();
         }
         return call.reply().thenCompose(reply -> {
-            if (!reply.message().endsWith("(" + HttpSignature.KEY_IS_HASHED + ")")) {
+            if (!ErrorTexts.isKeyHashed(reply.message())) {
                 return call.reply();
             }
             fallback = null;

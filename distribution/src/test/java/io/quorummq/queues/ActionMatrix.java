@@ -91,7 +91,7 @@ final class ActionMatrix {
                     ExpectedEffect.NONE,
                     "queue create DEAD",
                     "queue set QUEUE " + BY_COUNT.formatted(2)),
-            action("bind-by-age", ExpectedEffect.OLD_ONES_DEAD, "queue create DEAD", "queue set QUEUE " + BY_AGE),
+            action("bind-by-age", ExpectedEffect.OLD_ONES_DEAD, "queue create DEAD", "queue set QUEUE --yes " + BY_AGE),
             action(
                     "unbind",
                     ExpectedEffect.NONE,

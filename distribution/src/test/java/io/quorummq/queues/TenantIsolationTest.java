@@ -246,7 +246,8 @@ final class TenantIsolationTest extends SharedNodeTestBase {
 
     private boolean canConnectOverMqtt(User user) throws IOException {
         try (var socket = new Socket("127.0.0.1", shared.node.port(Port.CORE))) {
-            var connect = "\0\4MQTT\4\302\0\0\0\1c\0" + (char) user.id.length() + user.id + "\0\3key";
+            var connect = "\0\4MQTT\4\302\0\0\0\1c\0" + (char) user.id.length() + user.id + "\0"
+                    + (char) SharedTenantNode.KEY.length() + SharedTenantNode.KEY;
             socket.getOutputStream()
                     .write(("\20" + (char) connect.length() + connect).getBytes(StandardCharsets.ISO_8859_1));
             return Arrays.equals(socket.getInputStream().readNBytes(4), new byte[] {0x20, 2, 0, 0});

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A fault that pauses all consumers until the backlog exceeds the nodes' heaps, and checks that its disk space is
@@ -96,18 +97,27 @@ final class BacklogFault implements Fault {
         return added;
     }
 
+    /** Counts again if a call fails, because a concurrent fault may stop the leader or delete a listed queue. */
     private static long queuedMessages(FaultContext context) throws Exception {
+        var messages = new AtomicLong();
+        try (var admin = new QueueAdmin(context)) {
+            admin.await("the queues have not been counted", unused -> {
+                messages.set(countMessages(admin));
+                return true;
+            });
+        }
+        return messages.get();
+    }
+
+    private static long countMessages(QueueAdmin admin) throws Exception {
         var messages = 0L;
-        try (var cmq = context.cluster().cmq(context.cluster().awaitLeader(FaultWaits.RECOVERY_MAX))) {
-            for (var offset = 0; ; offset += QUEUES_PER_PAGE) {
-                var page = cmq.listQueue("", offset, QUEUES_PER_PAGE).get().queues();
-                for (var entry : page) {
-                    var queue = cmq.queueAttributes(entry.queueName()).get();
-                    messages += queue.activeMessages() + queue.inactiveMessages() + queue.delayedMessages();
-                }
-                if (page.size() < QUEUES_PER_PAGE) {
-                    return messages;
-                }
+        for (var offset = 0; ; offset += QUEUES_PER_PAGE) {
+            var page = admin.cmq().listQueue("", offset, QUEUES_PER_PAGE).get().queues();
+            for (var entry : page) {
+                messages += admin.messagesIn(entry.queueName());
+            }
+            if (page.size() < QUEUES_PER_PAGE) {
+                return messages;
             }
         }
     }

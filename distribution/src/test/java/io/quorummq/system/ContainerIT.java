@@ -56,8 +56,10 @@ final class ContainerIT {
                         .out())
                 .contains("QUORUMMQ_TRIAL is true");
 
+        // The reader's shell still has the variables of the first step.
+        var exported = "export QUORUMMQ_SECRET_ID=admin QUORUMMQ_SECRET_KEY=" + key + "; ";
         // A send that is repeated after the failover can be stored twice, for which bench exits with 1.
-        assertThat(machine.run(steps.get(2) + " || true"))
+        assertThat(machine.run(exported + steps.get(2) + " || true"))
                 .containsPattern("[0-9,]{3,} confirmed, 0 missing")
                 .doesNotContain("producer:");
         assertThat(machine.run("docker compose ps --services --status running").lines())

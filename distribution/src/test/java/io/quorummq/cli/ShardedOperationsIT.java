@@ -172,7 +172,7 @@ final class ShardedOperationsIT {
                 .contains("\"queueName\": \"made\"", "\"secretId\": \"made\"", "globex");
         assertThat(cluster.command("cluster", "status", url)).contains("shard 2: leader");
 
-        Files.writeString(file, Files.readString(file).replaceAll(", \\{\"\\w+\": \"made\"}", ""));
+        Files.writeString(file, Files.readString(file).replaceAll(", \\{\"\\w+\": \"made\"[^}]*}", ""));
         assertThat(cluster.command("definitions", "import", file.toString(), "--delete", "--dry-run", url))
                 .contains("tenant acme: delete queue made", "tenant acme: delete user made")
                 .doesNotContain("orders", "globex");

@@ -132,7 +132,7 @@ final class ConsoleIT {
         browser.click("Topics")
                 .click("New topic…")
                 .fill("name", "news")
-                .choose("Filter by tags, messages up to 64")
+                .choose("Filter by tags")
                 .click("Create")
                 .awaitText("No subscriptions.", "No client has subscribed with these protocols.");
     }

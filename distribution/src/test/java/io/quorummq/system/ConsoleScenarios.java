@@ -29,7 +29,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                     .fill("signatureKey", "keyForTests")
                     .screenshot("subscribe")
                     .click("Subscribe")
-                    .awaitText("express fragile 0 ok");
+                    .awaitText("express fragile operator 0 ok");
             shop.call("PublishMessage", Map.of("topicName", "shipments", "msgBody", "parcel", "msgTag.1", "express"));
 
             browser.click("Overview").awaitText("subscription carrier to shipments has been failing", "status 503");
@@ -37,7 +37,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                     .awaitText("1 failing for", "next attempt in", "status 503 with Retry-After")
                     .screenshot("subscriptions");
             status.set(204);
-            browser.click("carrier", "Retry now").awaitText("express fragile 0 ok");
+            browser.click("carrier", "Retry now").awaitText("express fragile operator 0 ok");
 
             assertThat(endpoint.posts)
                     .hasSize(2)

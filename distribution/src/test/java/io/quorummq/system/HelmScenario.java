@@ -206,8 +206,7 @@ final class HelmScenario {
         machine.write("tls.key", secret("quorummq-client-tls", "tls.key"));
         kubernetes.run("kubectl create secret tls own --cert tls.crt --key tls.key");
 
-        startHelm(UPGRADE
-                + "image.tag=next,tls.clients.existingSecret=own,settings.CmqBridge.default-message-bytes=2048");
+        startHelm(UPGRADE + "image.tag=next,tls.clients.existingSecret=own,settings.CmqBridge.max-message-bytes=2048");
         until("grep -A1 'Replacing quorummq-0, which is not ready' " + ROLLOUT_LOGS
                 + " | grep 'Waiting for quorummq-0'");
         awaitConfirmations();
@@ -219,7 +218,10 @@ final class HelmScenario {
         assertThat(images()).isEqualTo("quorummq:next quorummq:next quorummq:next quorummq:next");
         awaitConfirmations();
         until(rest("/queues/small -X PUT"));
-        assertThat(machine.run(rest("/queues/small"))).contains("2048");
+        until(rest("/queues/small/messages -d " + "x".repeat(2048)));
+        assertThat(machine.attempt(rest("/queues/small/messages -d " + "x".repeat(2049)))
+                        .out())
+                .contains("\"status\":413");
     }
 
     private void scalesDown() throws Exception {

@@ -90,7 +90,7 @@ final class ThirdPartyClientsIT {
             sendRequests(cmq, requests);
             var arguments = new ArrayList<String>(
                     List.of("--messages=" + MESSAGES, "--requests=" + requests, "--replies=" + replies));
-            arguments.addAll(byAdapter ? adapterProperties() : artemisProperties(""));
+            arguments.addAll(byAdapter ? adapterProperties() : artemisProperties());
 
             var outcome = program.run(List.of(), "example.SpringEcho", arguments.toArray(String[]::new));
 
@@ -112,7 +112,7 @@ final class ThirdPartyClientsIT {
         var quantity = "-HQMQ-Properties: {\"quantity\":3}";
         curl("com.acme.orders/messages", "-d", "bolts", replyTo, quantity, "-HQMQ-Correlation-Id: 4711");
         var withoutCorrelationId = curl("com.acme.orders/messages", "-d", "nuts", replyTo, quantity);
-        var arguments = new ArrayList<>(artemisProperties(""));
+        var arguments = new ArrayList<>(artemisProperties());
         arguments.add("--messages=2");
 
         var outcome = program.run(List.of(), "com.acme.OrderService", arguments.toArray(String[]::new));
@@ -128,11 +128,10 @@ final class ThirdPartyClientsIT {
                 .containsExactly(750, "long");
     }
 
-    /** Uses the setting that docs/clients/spring-boot.md recommends. */
     @Test
     void springBootApplicationReceivesLargeMessagesWithJmsTemplate() throws Exception {
         var program = ExternalClientProgram.springBoot(directory);
-        var arguments = artemisProperties("?minLargeMessageSize=8000000").toArray(String[]::new);
+        var arguments = artemisProperties().toArray(String[]::new);
 
         var outcome = program.run(List.of(), "example.SpringLarge", arguments);
 
@@ -195,10 +194,10 @@ final class ThirdPartyClientsIT {
                 : JsonValues.parse(outcome.out().getBytes(UTF_8));
     }
 
-    private static List<String> artemisProperties(String options) {
+    private static List<String> artemisProperties() {
         return List.of(
                 "--spring.artemis.mode=native",
-                "--spring.artemis.broker-url=tcp://127.0.0.1:" + node.port(Port.CORE) + options,
+                "--spring.artemis.broker-url=tcp://127.0.0.1:" + node.port(Port.CORE),
                 "--spring.artemis.user=" + node.credential().secretId(),
                 "--spring.artemis.password=" + node.credential().secretKey());
     }

@@ -40,7 +40,7 @@ services:
     image: quorummq:local
     profiles: [client]
     command: [status]
-    environment: [QUORUMMQ_HOME=/var/lib/quorummq/cluster/n1]
+    environment: [QUORUMMQ_HOME=/var/lib/quorummq/cluster/n1, QUORUMMQ_SECRET_ID, QUORUMMQ_SECRET_KEY]
     volumes: ["data:/var/lib/quorummq"]
     healthcheck:
       disable: true

@@ -267,6 +267,7 @@ final class MigrationCheckTest {
     @Test
     void reportsUsersWronglyImportedByEarlierVersion() throws IOException {
         old.migrateTo(created);
+        Files.delete(created.directory().resolve("data/bootstrap.properties")); // The cluster has been started.
         withUsers(created)
                 .with("etc/artemis-users.properties", "admin = admin\napp = appSecret\nrenewed = old")
                 .with("etc/artemis-roles.properties", "amq = admin\nboss = app");

@@ -169,6 +169,7 @@ public final class InstanceRestorer {
     private void deleteFiles() throws IOException {
         requireNew();
         identity.clearRestored();
+        new RestoredUsers(home).clear();
         for (var shard = 1; shard < ReplicationSettings.SHARDS_MAX; shard++) {
             ReplicaMarker.clear(home.data(), shard);
             FileTrees.delete(shard(shard).directory(home.data()));

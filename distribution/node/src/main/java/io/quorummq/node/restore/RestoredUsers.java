@@ -13,6 +13,10 @@ public record RestoredUsers(InstanceDirectory home) {
         file().write("The users of this node were restored, so they have only what their roles grant.\n");
     }
 
+    void clear() {
+        file().delete();
+    }
+
     public boolean isMarked() {
         return file().read().isPresent();
     }

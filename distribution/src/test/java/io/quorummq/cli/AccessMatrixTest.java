@@ -169,6 +169,19 @@ final class AccessMatrixTest {
     }
 
     @Test
+    void mistakesWithRolesDoNotCostAUserItsAccess(@TempDir Path directory) throws Exception {
+        try (var started = start(directory)) {
+            var app = user("app --role=quorummq-full-access");
+
+            assertThat(rest(app).call("GET /users").body()).contains("is to keep: quorummq-full-access");
+            assertThat(new CliRunner(started)
+                            .run("credential set AKIDapp --role=quorummq-veiwer")
+                            .err())
+                    .contains("is not built in");
+        }
+    }
+
+    @Test
     void viewerSeesEveryTenantAndClientButNoBodyOrSecret(@TempDir Path directory) throws Exception {
         try (var started = start(directory)) {
             var shell = new CliRunner(started);

@@ -107,7 +107,8 @@ final class UsersAndWebhooks implements UpgradeWitness {
 
         assertThat(new String(check.getInputStream().readAllBytes(), UTF_8))
                 .containsPattern("\\(Retention\\): .*four-days of tenant team")
-                .containsPattern("\\(Subscription owners\\): .*: default, team")
+                .containsPattern(
+                        "\\(Subscription owners\\): .*alerts/hook of tenant default, alerts/hook of tenant team")
                 .contains("the cluster has 2 shards", "No errors")
                 .doesNotContain("Redelivered flag", "were not checked");
     }

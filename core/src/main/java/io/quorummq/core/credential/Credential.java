@@ -267,8 +267,11 @@ public record Credential(
         return required
                 + (isExternal()
                         ? " To grant it, map the user or a group to it in LoginPlugin."
-                        : " To grant it, run 'quorummq credential set " + secretId + " --role " + role
-                                + "' on a node.");
+                        : " To grant it, run 'quorummq credential set " + secretId + " --role " + role + "' on a node"
+                                + (roles.isEmpty() || role.equals(ADMINISTRATOR)
+                                        ? "."
+                                        : ", with another --role for each role that it is to keep: "
+                                                + String.join(", ", roles) + "."));
     }
 
     /**

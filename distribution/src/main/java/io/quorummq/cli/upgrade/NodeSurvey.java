@@ -31,7 +31,7 @@ final class NodeSurvey {
     /**
      * Asks the node, and returns the reason if that fails.
      *
-     * @param isPending whether the upgrade is still to come; afterward, only the queues are of interest
+     * @param isPending whether the upgrade is still to come; afterward, only the steps that follow it are checked
      */
     Optional<String> run(boolean isPending) {
         var login = new LoginOptions(Map.of(), home.directory(), home.directory());
@@ -49,8 +49,8 @@ final class NodeSurvey {
                     QueueSelector.FOUR_DAY_RETENTION.inAllTenants(client).stream()
                             .map(Object::toString)
                             .toList());
+            findSubscriptions(client);
             if (isPending) {
-                findSubscriptions(client);
                 // Version 0.5.0 confirms deletions exactly in the clusters that it has created.
                 mayPredateRedeliveredFlag = !client.actingFor(null)
                         .callAndWait("DescribeDefaults", Map.of())
@@ -65,13 +65,14 @@ final class NodeSurvey {
     private void findSubscriptions(CmqClient client) {
         check.add(
                 UpgradeStep.SUBSCRIPTION_OWNERS,
-                "these tenants have subscriptions without an owner",
+                "these subscriptions have no owner",
                 PagedListAction.TENANTS.all(client.actingFor(null), Map.of()).stream()
                         .map(tenant -> tenant.text("tenantName"))
-                        .filter(tenant -> !PagedListAction.ALL_SUBSCRIPTIONS
-                                .first(1, client.actingFor(tenant), Map.of())
-                                .rows()
-                                .isEmpty())
+                        .flatMap(tenant ->
+                                PagedListAction.ALL_SUBSCRIPTIONS.all(client.actingFor(tenant), Map.of()).stream()
+                                        .filter(row -> row.text("owner").isEmpty())
+                                        .map(row -> row.text("topicName") + "/" + row.text("subscriptionName")
+                                                + " of tenant " + tenant))
                         .toList());
     }
 

@@ -70,6 +70,8 @@ final class UpgradeCheckTest {
     void currentClusterListsOnlyTheQueuesThatDeleteAfterFourDays() throws Exception {
         try (var cluster = ShardedCluster.started(directory, 1, 1)) {
             cluster.command("queue", "create", "kept");
+            cluster.command("topic", "create", "news");
+            cluster.command("subscription", "create", "news", "owned", "kept");
             assertThat(report(cluster.home("n1"))).isEmpty();
 
             cluster.command("queue", "create", "orders", "retentionSeconds=4d");

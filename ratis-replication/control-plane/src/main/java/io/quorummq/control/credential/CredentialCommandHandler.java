@@ -198,6 +198,13 @@ public final class CredentialCommandHandler implements NodeService {
             return;
         }
         AddressRole.requireValid(roles);
+        for (var role : roles) {
+            if (role.startsWith("quorummq-") && !Credential.isBuiltInRole(role) && !credentials.enforcesRoles()) {
+                throw new PeerRejectedException("role " + role
+                        + " is not built in, and there are no <security-settings>; allowed: "
+                        + String.join(", ", Credential.VIEWER, Credential.FULL_ACCESS, Credential.ADMINISTRATOR));
+            }
+        }
         requireLevel();
         if (roles.stream().anyMatch(AddressRole::isOne)) {
             requireLevel(FeatureLevel.ADDRESS_ROLES, "address roles (--send and --consume) require");

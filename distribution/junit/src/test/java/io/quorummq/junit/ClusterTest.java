@@ -19,7 +19,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 final class ClusterTest {
     @RegisterExtension
-    final QuorumMqCluster cluster = new QuorumMqCluster().withBrokerXml(xml -> xml.replace("ExpiryQueue", "declared"));
+    final QuorumMqCluster cluster = new QuorumMqCluster()
+            .withBrokerXml(xml -> xml.replace(
+                    "<addresses>",
+                    "<addresses><address name='declared'><anycast><queue name='declared'/></anycast></address>"));
 
     private static Path home;
 

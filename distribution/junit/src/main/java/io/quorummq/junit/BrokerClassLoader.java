@@ -29,6 +29,8 @@ final class BrokerClassLoader extends URLClassLoader {
         super("quorummq", urls, getPlatformClassLoader());
         // Test JVMs enable assertions, and Artemis has one that a valid large AMQP message without a header fails.
         setPackageAssertionStatus("org.apache.activemq", false);
+        // The check of the lock order is for the broker's own tests, and slows down every send.
+        setClassAssertionStatus("io.quorummq.core.artemis.engine.LockOrderCheck", false);
     }
 
     /** Returns the runtime of this process. The first call unpacks the broker's jars. */

@@ -224,6 +224,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         server.unreadable(),
                         server::transitDirectory),
                 new ForeignAddressGuard(server, security.owners()),
+                new LockOrderCheck(),
                 new ConfigurationReloader(server, context, configuration));
     }
 

@@ -64,6 +64,7 @@ final class EngineActivationPolicy extends PrimaryOnlyPolicy {
                 Configuration configuration,
                 ActiveMQServer parentServer) {
             WildcardIndex.install(postOffice, configuration.getWildcardConfiguration());
+            context.part(LockOrderCheck.class).install(postOffice);
             return new EngineJournalLoader(
                     server,
                     new StoredQueueFactory(queueFactory, context.part(DisabledRoutes.class)),

@@ -77,6 +77,8 @@ public final class TestEngine implements AutoCloseable {
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
         // They also share the processors.
         Awaitility.setDefaultTimeout(Duration.ofSeconds(30));
+        // Maven enables all assertions, but an IDE may not.
+        TestEngine.class.getClassLoader().setClassAssertionStatus(LockOrderCheck.class.getName(), true);
     }
 
     private final Path home;

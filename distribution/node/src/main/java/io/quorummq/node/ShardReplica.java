@@ -204,8 +204,8 @@ final class ShardReplica implements ManagedReplica {
                     .update(files, layout -> layout.withPolicy(none -> policy).withShardCount(initialShards, founders))
                     .get();
         }
-        shared.metadata().initializer().prepare(files);
-        shared.metadata().permissions().beforeEngineStart(files);
+        var level = shared.metadata().initializer().prepare(files);
+        shared.metadata().permissions().beforeEngineStart(files, level);
     }
 
     /** A data shard exists only at the level that has shards, whatever this node's replica of shard 0 has applied. */

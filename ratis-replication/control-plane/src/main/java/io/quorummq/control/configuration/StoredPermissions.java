@@ -35,7 +35,7 @@ public record StoredPermissions(AppliedConfiguration applied, FeatureLevel level
      * Stores this node's settings before its engine of shard 0 starts. The first leader of a restored cluster applies the
      * stored ones instead if it has none.
      */
-    public void beforeEngineStart(LeaderFiles files) throws IOException {
+    public void beforeEngineStart(LeaderFiles files, int leaderLevel) throws IOException {
         var revisions = new RevisionFiles(files);
         if (revisions.current().isPresent() || applied.current().isPresent()) {
             return;
@@ -47,7 +47,7 @@ public record StoredPermissions(AppliedConfiguration applied, FeatureLevel level
                     revisions,
                     new SecuritySettingsXml(
                             restored.get().substring(restored.get().indexOf('\n') + 1)));
-        } else if (level.allows(FeatureLevel.NAMED_ACCESS) || stored.isPresent()) {
+        } else if (leaderLevel >= FeatureLevel.NAMED_ACCESS || stored.isPresent()) {
             store(files, stored);
         }
     }

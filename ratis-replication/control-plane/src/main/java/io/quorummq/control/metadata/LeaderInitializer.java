@@ -55,8 +55,10 @@ public final class LeaderInitializer implements NodeService {
     /**
      * Prepares the replicated files for a new leader. Throws {@link ConfigurationException} without changing the files
      * if this node's configuration or version could damage them.
+     *
+     * @return the feature level, which the replica of a new cluster has not applied yet
      */
-    public void prepare(LeaderFiles files) throws IOException {
+    public int prepare(LeaderFiles files) throws IOException {
         if (isNewCluster(files)) {
             credentials.requireValidSeed();
         }
@@ -75,6 +77,7 @@ public final class LeaderInitializer implements NodeService {
                     files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
                     "writing the credentials to the replicated files");
         }
+        return level;
     }
 
     /** Works like {@link #prepare} for a shard other than shard 0, which has no credentials. */

@@ -29,7 +29,7 @@ const SCREENS = [
   { path: "connections", view: Connections, title: "Connections" },
   { path: "shards", view: Shards, title: "Shards", isListed: (_session, status) => isSharded(status) },
   { path: "tenants", view: Tenants, title: "Tenants" },
-  { path: "users", view: Users, title: "Users", isListed: (session) => session.seesUsers },
+  { path: "users", view: Users, title: "Users", isListed: (session) => session.seesCluster },
 ];
 
 function focusSearch(event) {

@@ -45,10 +45,10 @@ final class AccessMatrixTest {
     private static final String SENDER = "login see send";
     private static final String CONSUMER = "login see inspect consume";
     private static final String OWNER = "login see inspect send consume own";
-    private static final String FULL = OWNER + " operate cluster";
+    private static final String FULL = OWNER + " operate";
     private static final String ADMINISTRATOR = FULL + " audit administer";
     private static final String TENANT_VIEWER = "login see inspect";
-    private static final String VIEWER = TENANT_VIEWER + " cluster audit";
+    private static final String VIEWER = TENANT_VIEWER + " audit";
 
     private static final String LOGINS = """
             <broker-plugins><broker-plugin class-name="io.quorummq.core.artemis.LoginPlugin">

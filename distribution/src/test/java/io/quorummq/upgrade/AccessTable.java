@@ -91,11 +91,8 @@ final class AccessTable {
 
     /** Applies the only changes of access that the upgrade steps of release 0.6.0 name. */
     static String upgraded(String table) {
-        return table
-                // Transferring leadership needs the role quorummq-admin.
-                .replace("cluster transfer", "cluster")
-                // Custom roles without security settings become quorummq-full-access, which can read the status.
-                .replace("tenants\n", "tenants cluster\n");
+        // The status needs the role quorummq-viewer or quorummq-admin, and transferring leadership needs the latter.
+        return table.replace(" cluster transfer", "");
     }
 
     /** Returns one line per key. It throws for any outcome other than a success or a denial. */

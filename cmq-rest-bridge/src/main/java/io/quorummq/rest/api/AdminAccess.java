@@ -36,7 +36,7 @@ final class AdminAccess {
 
     /** Returns the status. Its IDs open a peer port that has no TLS, so only an administrator gets them. */
     CompletionStage<Map<String, Object>> status() {
-        return clusterIf(caller.seesCluster(), Credential.VIEWER).status(caller.isAdministrator());
+        return view().status(caller.isAdministrator());
     }
 
     private Administration clusterIf(boolean isAllowed, String role) {

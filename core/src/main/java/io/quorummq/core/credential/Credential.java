@@ -34,7 +34,7 @@ public record Credential(
     /** The role that has all permissions. In the default tenant, it also manages users, keys and the configuration. */
     public static final String ADMINISTRATOR = "quorummq-admin";
 
-    /** The role that has all permissions on queues, topics and messages, but does not manage users or the configuration. */
+    /** The role that has all permissions on queues, topics and messages, but no part in administration. */
     public static final String FULL_ACCESS = "quorummq-full-access";
 
     /** The role that sees everything except message bodies and secrets, and changes nothing. */
@@ -243,12 +243,7 @@ public record Credential(
         return tenant.isDefault() && isUnlimited();
     }
 
-    /** Returns whether the credential may see the shards, outboxes and plugins, and all warnings of the cluster. */
-    public boolean seesCluster() {
-        return tenant.isDefault() && (isUnlimited() || isViewer());
-    }
-
-    /** Returns whether the credential may see the users and the configuration, without their secrets. */
+    /** Returns whether the credential may see the cluster, its users and its configuration, without their secrets. */
     public boolean seesAdministration() {
         return isAdministrator() || (tenant.isDefault() && isViewer());
     }

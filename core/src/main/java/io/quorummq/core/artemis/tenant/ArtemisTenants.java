@@ -81,7 +81,10 @@ public record ArtemisTenants(
     @Override
     public boolean seesAllTenants(String account) {
         return isOperator(account)
-                || credentials.find(account).filter(Credential::seesCluster).isPresent();
+                || credentials
+                        .find(account)
+                        .filter(Credential::seesAdministration)
+                        .isPresent();
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class ConsoleClusterHandler {
     CompletableFuture<byte[]> status(Credential user) {
         var status = send(AdminCommands.status(false))
                 .thenApply(ClusterStatus::withoutIds)
-                .thenApply(all -> user.seesCluster() ? all : TenantClusterView.withoutWarnings(all));
+                .thenApply(all -> user.seesAdministration() ? all : TenantClusterView.withoutWarnings(all));
         return user.tenant().isDefault()
                 ? status.thenCompose(all -> ClusterOverview.of(all, cluster))
                         .thenApply(all -> Json.bytes(all.members()))
@@ -73,8 +73,6 @@ public final class ConsoleClusterHandler {
                 "roles",
                 List.copyOf(user.roles()),
                 "seesCluster",
-                user.seesCluster(),
-                "seesUsers",
                 user.seesAdministration(),
                 "administrator",
                 user.isAdministrator(),
@@ -89,7 +87,7 @@ public final class ConsoleClusterHandler {
     }
 
     CompletableFuture<byte[]> listUsers(Credential by) {
-        require(by.seesAdministration(), by, "Listing users", Credential.VIEWER);
+        requireClusterView(by, "Listing users");
         return send(Call.of(AdminCommands.CREDENTIAL_LIST)).thenApply(answer -> {
             var users = answer.credentials().stream().map(this::describe).toList();
             return Json.bytes(Map.of("userList", users));
@@ -198,7 +196,7 @@ public final class ConsoleClusterHandler {
     }
 
     private static void requireClusterView(Credential by, String operation) {
-        require(by.seesCluster(), by, operation, Credential.VIEWER);
+        require(by.seesAdministration(), by, operation, Credential.VIEWER);
     }
 
     private static void require(boolean isAllowed, Credential by, String operation, String role) {

@@ -43,6 +43,7 @@ final class PageRetention implements PageKeeper {
     private final InstantSource clock;
     private final ConcurrentSkipListMap<Long, RetainedPage> pages = new ConcurrentSkipListMap<>();
     private final Map<Long, List<MovedMessage>> left = new ConcurrentHashMap<>();
+    private final ReopenedPages reopened = new ReopenedPages();
     private volatile Duration window = Duration.ZERO;
     private long cleared;
 
@@ -69,6 +70,10 @@ final class PageRetention implements PageKeeper {
 
     RetainedPageJournal journal() {
         return journal;
+    }
+
+    ReopenedPages reopened() {
+        return reopened;
     }
 
     boolean isOn() {
@@ -170,6 +175,10 @@ final class PageRetention implements PageKeeper {
      * @param clearedBelow messages with lower IDs have been deleted permanently
      */
     void maintain(long clearedBelow) throws Exception {
+        reopened.releaseConsumed();
+        if (!isOn()) {
+            return;
+        }
         if (clearedBelow > cleared) {
             cleared = clearedBelow;
             closePage();

@@ -206,7 +206,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
                 .filter(queue -> !context.isPausedFor(queue.rules().tenant().name()))
                 .toList()) {
             var retention = retentions.get(queue.getID());
-            if (retention != null && retention.isOn()) {
+            if (retention != null && (retention.isOn() || !retention.reopened().isEmpty())) {
                 try {
                     retention.store().execute(() -> maintain(queue, retention));
                 } catch (RejectedExecutionException stopping) {

@@ -4,8 +4,6 @@ package io.quorummq.core.artemis.feature.rewind;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.thread.BackgroundTasks;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -29,6 +27,9 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 /**
  * Rewinds a queue by discarding the acknowledgements of messages produced since a given time, so that the queue reads
  * their pages again. The change is stored in one transaction. Messages that consumers currently hold stay with them.
+ *
+ * <p>Consumers go on acknowledging meanwhile. The acknowledgements of a page are therefore read once, and only those
+ * that were seen then are discarded, in the journal and in memory.
  */
 final class RewindOperation {
     /**
@@ -36,9 +37,6 @@ final class RewindOperation {
      * and no more than one read is in flight.
      */
     private static final int PORTIONS = 3;
-
-    /** An upper bound on the time that an acknowledgement takes between two consecutive statements in Artemis. */
-    private static final Duration LATE = Duration.ofSeconds(1);
 
     private final ActiveMQServer server;
     private final GateQueue queue;
@@ -112,30 +110,17 @@ final class RewindOperation {
         if (changes.isEmpty()) {
             return;
         }
-        var replayed = changes.stream().mapToInt(change -> change.messages).sum();
-        queue.ledger().entered(replayed, tx);
-        cursor.getCounter()
-                .increment(
-                        tx,
-                        replayed,
-                        changes.stream().mapToLong(change -> change.bytes).sum());
         if (isStored) {
             tx.setContainsPersistent();
         }
         tx.commit();
         for (var change : changes) {
+            // Counted at once, because a consumer can acknowledge a replayed message before the commit is complete.
+            queue.ledger().entered(change.messages, null);
+            cursor.getCounter().increment(null, change.messages, change.bytes);
             change.apply();
         }
         retention.reader().readAgain();
-        BackgroundTasks.after(server.getScheduledPool(), LATE, this::applyLateAcks);
-    }
-
-    private void applyLateAcks() {
-        try {
-            retention.store().execute(() -> changes.forEach(PageChange::noteLate));
-        } catch (RejectedExecutionException stopping) {
-            changes.clear(); // The next engine reads the stored acknowledgements.
-        }
     }
 
     /**
@@ -186,10 +171,15 @@ final class RewindOperation {
     private final class PageChange {
         private final PageCursorInfo before;
         private final long page;
-        private final BitSet ready;
+
+        /** The messages that the queue must read again. Not needed for a fully consumed page. */
+        private final BitSet again;
+
+        /** The messages of a fully consumed page that stay consumed. */
         private final List<PagePosition> stay = new ArrayList<>();
-        /** The messages that were acknowledged when the page's state was reset. */
-        private final BitSet known = new BitSet();
+
+        /** The number of all messages on a partly consumed page. */
+        private int size;
 
         private int messages;
         private long bytes;
@@ -197,7 +187,7 @@ final class RewindOperation {
         PageChange(PageCursorInfo before, BitSet ready) {
             this.before = before;
             this.page = before.getPageId();
-            this.ready = ready;
+            this.again = ready;
         }
 
         /** Rewinds a fully consumed page, for which a single record marks all messages as consumed. */
@@ -240,7 +230,7 @@ final class RewindOperation {
         /** Rewinds a partly consumed page, which has one record per consumed message. */
         boolean forgetSome(Transaction tx) throws Exception {
             var consumed = consumed();
-            if (consumed.isEmpty() && ready.isEmpty()) {
+            if (consumed.isEmpty() && again.isEmpty()) {
                 return false;
             }
             var elsewhere = retention.movedFrom(page);
@@ -248,13 +238,11 @@ final class RewindOperation {
             try (var all = retention.messages(page).iterator()) {
                 while (all.hasNext()) {
                     var message = all.next();
-                    var position = consumed.get(message.getMessageNumber());
-                    if (position == null) {
-                        continue;
-                    }
-                    if (!shouldReplay(message) || elsewhere.get(message.getMessageNumber())) {
-                        stay.add(position);
-                    } else {
+                    var number = message.getMessageNumber();
+                    var position = consumed.get(number);
+                    size++;
+                    if (position != null && shouldReplay(message) && !elsewhere.get(number) && !hasLease(message)) {
+                        again.set(number);
                         add(message, committed);
                         isStored = true;
                         storage().deleteCursorAcknowledgeTransactional(tx.getID(), position.getRecordID());
@@ -263,6 +251,11 @@ final class RewindOperation {
             }
             settle(committed);
             return true;
+        }
+
+        /** An acknowledgement ends the lease last, and would take a replayed message with it. */
+        private boolean hasLease(PagedMessage message) {
+            return queue.table().lease(message.getMessage().getMessageID()).isPresent();
         }
 
         private Map<Integer, PagePosition> consumed() {
@@ -295,67 +288,16 @@ final class RewindOperation {
 
         /** Updates Artemis' in-memory state to match what was stored. */
         void apply() throws Exception {
-            var held = held();
-            var records = stay.stream().map(PagePosition::getRecordID).toList();
-            synchronized (before) {
-                before.forEachAck((number, position) -> {
-                    if (number >= 0) {
-                        known.set(number);
-                    }
-                    // The record is already deleted or must be kept, so Artemis must not delete it.
-                    position.setRecordID(-1);
-                });
+            if (before.getCompleteInfo() == null) {
+                retention.reopened().reopen(before, again, size);
+                return;
             }
-            before.setCompleteInfo(null);
-            var pending = before.getPendingTx();
+            // No acknowledgement is in progress on a fully consumed page, so its state can be replaced.
+            before.setCompleteInfo(null); // Its record is already deleted.
             var cached = retention.store().usePage(page, false);
             cursor.onDeletePage(cached == null ? retention.store().newPageObject(page) : cached);
-            var now = cursor.getPageInfo(page);
-            held.stream().forEach(now::remove);
-            for (var n = 0; n < pending; n++) {
-                now.incrementPendingTX();
-            }
-            for (var n = 0; n < stay.size(); n++) {
-                stay.get(n).setRecordID(records.get(n));
-                cursor.positionIgnored(stay.get(n));
-            }
-        }
-
-        /** Carries over acknowledgements that raced with the rewind and were recorded in the page's discarded state. */
-        void noteLate() {
-            var late = new ArrayList<PagePosition>();
-            synchronized (before) {
-                before.forEachAck((number, position) -> {
-                    if (number >= 0 && !known.get(number)) {
-                        late.add(position);
-                    }
-                });
-            }
-            late.forEach(cursor::positionIgnored);
-        }
-
-        /**
-         * Returns the messages that were read from the page and have been neither acknowledged nor removed from the
-         * queue by this rewind.
-         */
-        private BitSet held() {
-            var held = new BitSet();
-            synchronized (before) {
-                if (before.getRemovedReferences() != null) {
-                    for (var number : before.getRemovedReferences().keySet()) {
-                        if ((int) number >= 0) {
-                            held.set((int) number);
-                        }
-                    }
-                }
-                before.forEachAck((number, position) -> {
-                    if (number >= 0) {
-                        held.clear(number);
-                    }
-                });
-            }
-            held.andNot(ready);
-            return held;
+            cursor.reloadPageInfo(page);
+            stay.forEach(cursor::positionIgnored);
         }
     }
 }

@@ -340,6 +340,25 @@ class RewindTest {
         }
     }
 
+    @Test
+    void replayedMessagesOfAPartlyConsumedPageOutlastTheEndOfReplay() {
+        try (var engine = engine()) {
+            engine.create(TestQueueAttributes.rewind(Duration.ofHours(1)));
+            var times = send(engine, 1, 4);
+            var held = engine.receive(1).get(0);
+            assertThat(take(engine, 3)).isEqualTo(range(2, 4));
+            rewind(engine, times.get(0));
+            now(engine.broker().update(engine.orders(), TestQueueAttributes.rewind(Duration.ZERO)));
+
+            engine.delete("orders", held);
+            TestEngine.awaitExecutor(engine.gate());
+            assertThat(engine.gate().getPageSubscription().isComplete(1)).isFalse();
+
+            assertThat(take(engine, 3)).isEqualTo(range(2, 4));
+            await().until(() -> !engine.gate().getPagingStore().isStorePaging());
+        }
+    }
+
     /** On replicated files, the drained address gives up its directory, so its pages are numbered from 1 again. */
     @Test
     void replayCanBeEnabledAgainAfterTheAddressHasDrained() {

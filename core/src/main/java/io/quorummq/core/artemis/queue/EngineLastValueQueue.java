@@ -186,7 +186,8 @@ final class EngineLastValueQueue extends LastValueQueue
 
     /** Artemis would return the message without its key, and then delete it as replaced. */
     @Override
-    public synchronized void cancel(MessageReference ref, long timeBase) throws Exception {
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public void cancel(MessageReference ref, long timeBase) throws Exception {
         if (checkRedelivery(ref, timeBase, false).getA() && !isNonDestructive()) {
             addSorted(List.of(ref), false);
         }

@@ -402,14 +402,15 @@ public final class GateQueue extends ScheduledMessagesQueue
         }
     }
 
+    /** Does not hold the monitor while it decides, because dead-lettering may lock the post office. */
     @Override
-    public synchronized void cancel(MessageReference ref, long timeBase) throws Exception {
-        var result = checkRedelivery(ref, timeBase, false);
-        if (result.getA()) {
-            addSorted(ref, false);
-            resetAllIterators();
-        } else if (!result.getB()) {
-            decDelivering(ref);
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public void cancel(MessageReference ref, long timeBase) throws Exception {
+        if (checkRedelivery(ref, timeBase, false).getA()) {
+            synchronized (this) {
+                addSorted(ref, false);
+                resetAllIterators();
+            }
         }
     }
 

@@ -88,7 +88,16 @@ tests:
       - {series: 'quorummq_standby_lag_seconds{job="other", instance="n2"}', values: 0.4x30}
       - {series: 'quorummq_standby_missing_nodes{job="other", instance="n1"}', values: 3x30}
       - {series: 'quorummq_standby_missing_nodes{job="other", instance="n2"}', values: 0x30}
+      - {series: 'quorummq_standby_unverified_copies{job="quorummq", instance="n1"}', values: 1x30}
+      - {series: 'quorummq_standby_unverified_copies{job="other", instance="n1"}', values: 0x30}
     alert_rule_test:
+      - eval_time: 10m
+        alertname: QuorumMQStandbyUnverifiedCopy
+        exp_alerts:
+          - exp_labels: {job: quorummq, severity: warning}
+            exp_annotations:
+              summary: A standby node has kept a copy with writes that the primary may lack
+              description: Run "quorummq standby status" to find it, and see "Unverified copies" in the manual.
       - eval_time: 10m
         alertname: QuorumMQArchiveLagging
         exp_alerts:

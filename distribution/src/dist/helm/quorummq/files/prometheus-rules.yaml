@@ -124,6 +124,13 @@ groups:
         annotations:
           summary: A node of the standby site does not follow the primary
           description: 'Run "quorummq standby status" to see the cause.'
+      - alert: QuorumMQStandbyUnverifiedCopy
+        expr: max by (job) (quorummq_standby_unverified_copies) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A standby node has kept a copy with writes that the primary may lack
+          description: 'Run "quorummq standby status" to find it, and see "Unverified copies" in the manual.'
   - name: quorummq-nodes
     rules:
       - alert: QuorumMQDiskLow

@@ -9,7 +9,7 @@ import io.quorummq.control.outbox.PeerShardTransport;
 import io.quorummq.control.placement.tenant.TenantCreationTimes;
 import io.quorummq.control.recovery.RestorePause;
 import io.quorummq.control.recovery.ShardHistory;
-import io.quorummq.control.recovery.WriteGaps;
+import io.quorummq.control.recovery.WriteGapRecorder;
 import io.quorummq.control.replica.ManagedReplica;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.ActiveBroker;
@@ -159,7 +159,7 @@ final class ShardReplica implements ManagedReplica {
     /** Creates, but does not start, the broker for a new leadership term. */
     private ActiveBroker broker(LeaderFiles files) throws Exception {
         heap.check(files);
-        WriteGaps.record(files, shard, featureLevel());
+        WriteGapRecorder.recordNewLeader(files, shard, featureLevel());
         shared.ports().router().update(); // Makes the gateway open its ports, if it has not yet.
         shared.ports().acceptors().requireUsable();
         if (shard.number() == 0) {

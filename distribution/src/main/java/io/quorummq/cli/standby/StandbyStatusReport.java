@@ -39,7 +39,8 @@ record StandbyStatusReport(boolean isHealthy, List<Row> nodes) {
             Optional<Double> lagSeconds,
             Optional<Long> lagBytes,
             Optional<Instant> until,
-            String state) {}
+            String state,
+            Optional<String> warning) {}
 
     static StandbyStatusReport of(SiteSurvey survey, Instant now) {
         var local = survey.local().stream().map(node -> row("this", node, now)).toList();
@@ -72,7 +73,8 @@ record StandbyStatusReport(boolean isHealthy, List<Row> nodes) {
                 until.map(time -> Math.max(0, Duration.between(time, now).toMillis()) / 1e3),
                 progress.map(SiteStatus.Progress::bytesBehind),
                 until,
-                status.map(found -> state(found, now)).orElse(node.failure()));
+                status.map(found -> state(found, now)).orElse(node.failure()),
+                status.flatMap(SiteStatus::warning));
     }
 
     private static String state(SiteStatus status, Instant now) {
@@ -107,5 +109,7 @@ record StandbyStatusReport(boolean isHealthy, List<Row> nodes) {
                         .orElse("-"),
                 Terminal.printable(row.state()))));
         new TextTable(rows).lines(column -> false).forEach(out::println);
+        nodes.forEach(row -> row.warning()
+                .ifPresent(text -> out.println("Warning: node " + row.node() + ": " + Terminal.printable(text))));
     }
 }

@@ -256,6 +256,7 @@ final class StandbySafetyTest {
             } else {
                 standby.awaitSuccess("standby", "status");
                 awaitCopied(standby, PointInTimeRestoreTest.moment());
+                assertThat(standby.cluster().metrics("n1")).contains("quorummq_standby_unverified_copies 0");
             }
             primary.stop("n1");
             // A single node does not need its relay port.
@@ -265,6 +266,25 @@ final class StandbySafetyTest {
             }
             assertThat(new Queues(standby.cluster()).drain("orders", ORDERS.size() + 1))
                     .endsWith("copied");
+        }
+    }
+
+    @Test
+    void standbyThatWasAwaySinceThePrimarysFirstTermHasProofOfItsHistory() throws Exception {
+        try (var primary = withOrders(1);
+                var standby = following(primary)) {
+            new Queues(primary.cluster()).send("orders", List.of("copied"));
+            awaitCopied(standby, PointInTimeRestoreTest.moment());
+            standby.stop("n1");
+            new Queues(primary.cluster()).send("orders", List.of("missed"));
+            primary.stop("n1");
+            purgeLog(primary);
+
+            standby.start("n1");
+
+            standby.awaitSuccess("standby", "status");
+            awaitCopied(standby, PointInTimeRestoreTest.moment());
+            assertThat(standby.command("standby", "status")).doesNotContain("Warning");
         }
     }
 

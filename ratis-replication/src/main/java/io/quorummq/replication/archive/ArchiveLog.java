@@ -116,6 +116,13 @@ public final class ArchiveLog implements Closeable {
         return lastWrites.at(position);
     }
 
+    /** Supplies the time of the last write up to an index, which a truncation or an earlier release has not left. */
+    void knowLastWrite(int shard, long index, long millis) {
+        if (ArchivePosition.indexOf(position.indexes(), shard) == index) {
+            lastWrites.setIfUnknown(shard, millis);
+        }
+    }
+
     private static RandomAccessFile open(ArchiveSegment segment, int length) throws IOException {
         var opened = new RandomAccessFile(segment.openFile().toFile(), "rw");
         try {

@@ -41,6 +41,10 @@ final class LastWrites {
         IntStream.range(0, times.size()).forEach(shard -> millis.put(shard, times.get(shard)));
     }
 
+    void setIfUnknown(int shard, long time) {
+        millis.putIfAbsent(shard, time);
+    }
+
     List<Long> at(ArchivePosition position) {
         return IntStream.range(0, position.indexes().size())
                 .mapToObj(shard -> millis.getOrDefault(shard, 0L))

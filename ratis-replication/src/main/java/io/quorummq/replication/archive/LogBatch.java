@@ -18,7 +18,8 @@ import java.util.stream.LongStream;
  *     that is unknown
  * @param isComplete whether it includes everything that was committed when it was requested
  * @param bytesBehind the size of the committed entries that follow it
- * @param missing the shards that the reader has to copy, because it lacks them or their logs have been purged
+ * @param missing the shards that the reader has to copy, because it lacks them, their logs have been purged, or its
+ *     history is unknown
  */
 public record LogBatch(
         List<ShippedEntry> entries, long untilMillis, boolean isComplete, long bytesBehind, Set<Integer> missing)

@@ -36,6 +36,7 @@ public final class LogFollower implements AutoCloseable {
 
     private final ArchiveLog log;
     private final LogSource source;
+    private final CopyListener copies;
     private final Poller poller;
     private final ExecutorService copier = Threads.single("shard-copy");
     private @Nullable Future<ShardBase> copy;
@@ -43,7 +44,22 @@ public final class LogFollower implements AutoCloseable {
     private ArchivePosition position;
     private long appendedAt;
 
+    /** Protects the state that the copy of a shard is going to replace. */
+    interface CopyListener {
+        /** Is called on the polling thread. */
+        default void beforeCopy() throws IOException {}
+
+        /** Is called in the background. The copy is used only if this succeeds. */
+        default void afterCopy(ShardBase base, Path files) throws IOException {}
+    }
+
+    /** Creates the follower of an archive, in which a copy replaces nothing. */
     public LogFollower(ArchiveLog log, LogSource source, Poller poller) {
+        this(log, source, new CopyListener() {}, poller);
+    }
+
+    LogFollower(ArchiveLog log, LogSource source, CopyListener copies, Poller poller) {
+        this.copies = copies;
         this.log = log;
         this.source = source;
         this.poller = poller;
@@ -73,6 +89,7 @@ public final class LogFollower implements AutoCloseable {
             int shard = position.absentShards().get(0);
             var isRetry = copyFailure.isPresent();
             var directory = log.directory();
+            copies.beforeCopy();
             copy = copier.submit(() -> copy(shard, directory, isRetry));
         }
         return batch;
@@ -96,6 +113,7 @@ public final class LogFollower implements AutoCloseable {
         source.shard(shard).copyInto(staging, log.guard(), poller);
         var summary = StoredBackup.verify(LocalDisk.forReading(staging));
         var base = new ShardBase(shard, summary.position().index(), summary.clockMillis());
+        copies.afterCopy(base, staging);
         FileTrees.delete(base.directoryIn(archive));
         Files.move(staging, base.directoryIn(archive));
         SyncedFiles.syncDirectory(archive);

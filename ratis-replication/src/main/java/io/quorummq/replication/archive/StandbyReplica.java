@@ -5,6 +5,7 @@ import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.file.OwnerOnlyFiles;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.backup.BackupMetadata;
@@ -61,7 +62,8 @@ public final class StandbyReplica implements Closeable {
     /**
      * Opens the replica of a primary cluster in a directory, or creates it, and applies what its archive has.
      *
-     * @param attic receives the store of a shard that the primary has recovered, because it may hold what that has lost
+     * @param attic receives the store of a shard that the primary has recovered, because it may hold what that has lost,
+     *     and the {@link UnverifiedCopies}
      */
     public StandbyReplica(Path directory, Path attic, UUID primary, WriteGuard guard, LongSupplier nanoTicker)
             throws IOException {
@@ -96,6 +98,44 @@ public final class StandbyReplica implements Closeable {
         return log;
     }
 
+    /** Returns a follower of the primary that keeps the stores aside before a copy of an unproven history replaces one. */
+    public LogFollower follow(LogSource primary, Poller poller) {
+        return new LogFollower(log, primary, copyListener(), poller);
+    }
+
+    /** The stores do not change between the two calls, because the log is not consistent while a shard is absent. */
+    LogFollower.CopyListener copyListener() {
+        return new LogFollower.CopyListener() {
+            /** A store that is put aside must be readable without the archive. */
+            @Override
+            public void beforeCopy() throws IOException {
+                awaitCheckpoints();
+                beginCheckpoints(false);
+                awaitCheckpoints();
+            }
+
+            @Override
+            public void afterCopy(ShardBase base, Path files) throws IOException {
+                if (base.shard() < stores.size() && !isContinuedBy(base, files)) {
+                    new UnverifiedCopies(attic).keep(directory, log.cluster(), applied, log.guard());
+                }
+            }
+        };
+    }
+
+    /** Takes the proof from the copy, because the primary may have changed since it reported the shard, or may run release 0.5.0. */
+    private boolean isContinuedBy(ShardBase base, Path files) {
+        var store = stores.get(base.shard());
+        if (Generation.ofIndex(base.index())
+                .isAfter(Generation.ofIndex(store.applied().index()))) {
+            return true; // The store moves to the attic.
+        }
+        try (var copy = StoredBackup.open(LocalDisk.forReading(files))) {
+            var gaps = new WriteGaps(copy.text(WriteGaps.FILE).orElse(""));
+            return gaps.verdictOn(store.clockMillis(), base.millis()) == HistoryVerdict.SAME;
+        }
+    }
+
     /** Returns the position of the stores, which is not consistent until all shards have been copied once. */
     public ArchivePosition applied() {
         return applied;
@@ -114,9 +154,6 @@ public final class StandbyReplica implements Closeable {
             applied = position;
         } else if (position.isConsistent()) {
             replay();
-        } else if (checkpoints.isDone()) {
-            awaitCheckpoints();
-            beginCheckpoints(false); // A store that is put aside must be readable without the archive.
         }
         if (checkpoints.isDone() && log.segmentNumber() > checkpointedSegment) {
             awaitCheckpoints();
@@ -159,6 +196,16 @@ public final class StandbyReplica implements Closeable {
         }
         replay.forEachEntry(indexes(), entry -> entry.entry().applyTo(stores.get(entry.shard())));
         applied = replay.end();
+        shareLastWrites();
+    }
+
+    private void shareLastWrites() {
+        for (var shard = 0; shard < stores.size(); shard++) {
+            log.knowLastWrite(
+                    shard,
+                    stores.get(shard).applied().index(),
+                    stores.get(shard).clockMillis());
+        }
     }
 
     private void install(ShardBase base) throws IOException {
@@ -222,6 +269,7 @@ public final class StandbyReplica implements Closeable {
             awaitCheckpoints();
             log.truncateAfter(ArchiveReplay.plan(directory, log.cluster(), checkpointedIndexes())
                     .orElseThrow());
+            shareLastWrites();
         }
     }
 
@@ -239,7 +287,7 @@ public final class StandbyReplica implements Closeable {
     public LogBatch entriesAfter(List<Long> other, List<Long> lastWrites) throws IOException {
         if (hasOtherHistory(other, lastWrites)) {
             throw new IOException(
-                    "the standby nodes have different histories, because the primary has gone back in time."
+                    "the standby nodes have different histories, or no proof of the same one: the primary may have gone back in time."
                             + " See 'quorummq standby status', and leave out all nodes of the history that you do not want");
         }
         var behind = "it is too far behind to catch up";
@@ -266,7 +314,10 @@ public final class StandbyReplica implements Closeable {
             var store = stores.get(shard);
             return other.get(shard) > store.applied().index()
                     ? store.clockMillis() > lastWrites.get(shard)
-                    : !isKnown.getOrDefault(shard, true);
+                    : !isKnown.computeIfAbsent(
+                            shard,
+                            any -> WriteGaps.of(store).verdictOn(lastWrites.get(shard), store.clockMillis())
+                                    == HistoryVerdict.SAME);
         });
     }
 

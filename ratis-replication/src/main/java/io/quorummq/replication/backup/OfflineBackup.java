@@ -29,12 +29,19 @@ public final class OfflineBackup implements AutoCloseable {
     private static final int SEVERAL = 2;
 
     private final Path directory;
+    private final WriteGuard guard;
     private final boolean existed;
     private final List<TableHash> shards = new ArrayList<>();
     private boolean isFinished;
 
     /** Begins a backup in a directory that must be absent or empty. */
     public OfflineBackup(Path directory) throws IOException {
+        this(directory, WriteGuard.NONE);
+    }
+
+    /** Begins a backup whose writes a guard can stop. */
+    public OfflineBackup(Path directory, WriteGuard guard) throws IOException {
+        this.guard = guard;
         Backup.requireEmpty(directory);
         this.directory = directory;
         existed = Files.exists(directory);
@@ -45,7 +52,7 @@ public final class OfflineBackup implements AutoCloseable {
     public void add(ShardOrigin origin) throws IOException {
         var part = partOf(shards.size());
         OwnerOnlyFiles.createDirectory(part);
-        try (var disk = new BackupDisk(part.resolve(Backup.FILES), WriteGuard.NONE)) {
+        try (var disk = new BackupDisk(part.resolve(Backup.FILES), guard)) {
             shards.add(origin.copyTo(disk));
         } catch (DamageException | FormatException | StoreFailureException e) {
             throw new IOException("failed to copy shard " + shards.size() + ": " + e.getMessage(), e);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.replication.backup.BackupFiles;
 import io.quorummq.replication.backup.WriteGuard;
 import io.quorummq.replication.consensus.CommittedEntry;
 import io.quorummq.replication.store.Entry;
@@ -33,6 +34,8 @@ import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the archive with two shards whose logs are written by hand. Each entry appends one letter to a file. */
 final class ArchiveTest {
@@ -337,17 +340,79 @@ final class ArchiveTest {
         consistentLog("standby").close();
         try (var replica = standby("standby")) {
             receive(replica, tail(100, entry(1, 2, 100, Map.of())));
-            receive(replica, LogBatch.missing(1));
-            replica.log()
-                    .append(base(
-                            replica.log(), 1, Generation.FIRST.next().start().index(), 200));
-            receive(replica, tail(300));
+            copyAgain(replica, Generation.FIRST.next().start().index(), 200, "");
             assertThat(replica.stores()).map(ArchiveTest::letters).containsExactly("", "");
         }
 
         try (var kept = StoredBackup.open(LocalDisk.forReading(directory.resolve("abandoned-shard-1-1/files")))) {
             assertThat(kept.text(LETTERS)).contains("c");
         }
+        assertThat(new UnverifiedCopies(directory).list()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 200, true", "150 160, 200, true", "90 160, 200, true", "50 60, 200, false", "'', 100, false"})
+    void standbyKeepsItsStateAsABackupUnlessTheNewCopyProvesTheSameHistory(String gap, long millis, boolean isKept)
+            throws IOException {
+        consistentLog("standby").close();
+        try (var replica = standby("standby")) {
+            receive(replica, tail(100, entry(1, 2, 100, Map.of())));
+
+            copyAgain(replica, 9, millis, gap + "\n");
+
+            assertThat(replica.applied().indexes()).containsExactly(1L, 9L);
+        }
+        assertThat(keptIndexes()).isEqualTo(isKept ? List.of(List.of(1L, 2L)) : List.of());
+    }
+
+    @Test
+    void standbyKeepsTheFirstAndTheLatestUnverifiedCopy() throws IOException {
+        consistentLog("standby").close();
+        try (var replica = standby("standby")) {
+            for (var index = 10; index <= 40; index += 10) {
+                copyAgain(replica, index, 100L * index, "");
+            }
+        }
+
+        assertThat(keptIndexes()).containsExactly(List.of(1L, 1L), List.of(1L, 30L));
+    }
+
+    @Test
+    void standbyStillKnowsItsLastWritesAfterItHasDroppedUnappliedEntries() throws IOException {
+        consistentLog("standby").close();
+        try (var replica = standby("standby")) {
+            receive(replica, tail(100, entry(1, 2, 90, Map.of())));
+            receive(replica, LogBatch.missing(1));
+
+            replica.dropUnapplied();
+
+            assertThat(replica.log().lastWrites()).containsExactly(10L, 90L);
+        }
+    }
+
+    private List<List<Long>> keptIndexes() throws IOException {
+        var indexes = new ArrayList<List<Long>>();
+        for (var kept : new UnverifiedCopies(directory).list()) {
+            indexes.add(new BackupFiles(kept).verify(() -> false).indexes());
+        }
+        return indexes;
+    }
+
+    /** Replaces shard 1 as a follower does. */
+    private static void copyAgain(StandbyReplica replica, long index, long millis, String gaps) throws IOException {
+        receive(replica, LogBatch.missing(1));
+        replica.copyListener().beforeCopy();
+        var file = new FileId(2);
+        var base = base(
+                replica.log(),
+                1,
+                index,
+                millis,
+                new FileOperation.Create(file, WriteGaps.FILE),
+                new FileOperation.Write(file, 0, UTF_8.encode(gaps + " ")));
+        replica.copyListener().afterCopy(base, base.directoryIn(replica.directory()));
+        replica.log().append(base);
+        receive(replica, tail(millis + 100));
     }
 
     private static void receive(StandbyReplica replica, LogBatch batch) throws IOException {
@@ -372,13 +437,14 @@ final class ArchiveTest {
         return log;
     }
 
-    private static ShardBase base(ArchiveLog log, int shard, long index, long millis) throws IOException {
+    private static ShardBase base(ArchiveLog log, int shard, long index, long millis, FileOperation... more)
+            throws IOException {
+        var operations = new ArrayList<>(List.of(more));
+        operations.add(0, new FileOperation.Create(FileId.FIRST, LETTERS));
         var base = new ShardBase(shard, index, millis);
         try (var store = Store.open(new LocalDisk(base.directoryIn(log.directory())), StoreSettings.DEFAULT)) {
             store.recover(-1);
-            store.apply(
-                    new LogPosition(1, index),
-                    new Entry(1, 1, millis, List.of(new FileOperation.Create(FileId.FIRST, LETTERS))));
+            store.apply(new LogPosition(1, index), new Entry(1, 1, millis, operations));
             store.checkpoint().finish();
         }
         return base;

@@ -326,7 +326,8 @@ public final class PrimarySite implements NodeService {
                 Optional.of(new SiteStatus.Details(
                         false,
                         state.sealedFiles(recovered, sealedMillis).filter(known -> known.untilMillis() > 0),
-                        services)));
+                        services,
+                        List.of())));
     }
 
     private void heard(SiteStatus node) {
@@ -374,7 +375,7 @@ public final class PrimarySite implements NodeService {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        StandbyMeters.bindPrimary(registry, this::lag);
+        StandbyMeters.bindPrimary(registry, this::lag, () -> tracker.unverifiedCopies());
     }
 
     private void closePort() {

@@ -16,9 +16,11 @@ import io.quorummq.replication.archive.LogBatch;
 import io.quorummq.replication.archive.LogFollower;
 import io.quorummq.replication.archive.StandbyReplica;
 import io.quorummq.replication.archive.StandbyScrub;
+import io.quorummq.replication.archive.UnverifiedCopies;
 import io.quorummq.replication.store.Store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +62,7 @@ public final class StandbyFollower implements StandbyCopy, AutoCloseable {
 
     private volatile @Nullable Store metadata;
     private volatile Optional<String> damage;
+    private volatile List<String> unverifiedCopies = List.of();
     private StandbyScrub scrub = new StandbyScrub();
     private long scrubFrom = System.nanoTime();
 
@@ -88,13 +91,15 @@ public final class StandbyFollower implements StandbyCopy, AutoCloseable {
     private Duration step(long scrubBytesPerSecond) throws InterruptedException {
         lock.lockInterruptibly();
         try {
+            unverifiedCopies = new UnverifiedCopies(files.home().data())
+                    .list().stream().map(Path::toString).toList();
             var open = open();
             if (files.state().role() != SiteRole.STANDBY || System.nanoTime() - frozenUntil < 0) {
                 return PERIOD;
             }
             scrub(open, scrubBytesPerSecond * PERIOD.toMillis() / 1000);
             if (follower == null) {
-                follower = new LogFollower(open.log(), primary, poller);
+                follower = open.follow(primary, poller);
             }
             var batch = follower.poll();
             servedAt = System.nanoTime();
@@ -163,6 +168,11 @@ public final class StandbyFollower implements StandbyCopy, AutoCloseable {
     @Override
     public Optional<String> damage() {
         return damage;
+    }
+
+    @Override
+    public List<String> unverifiedCopies() {
+        return unverifiedCopies;
     }
 
     @Override

@@ -101,6 +101,12 @@ final class StandbyLagTracker {
         return new StandbyLag(Math.max(0, millis) / 1e3, bytes, standby.nodes().size(), (int) following);
     }
 
+    int unverifiedCopies() {
+        return reports.values().stream()
+                .mapToInt(report -> report.status().unverifiedCopies().size())
+                .sum();
+    }
+
     List<String> warnings(Site standby) {
         var warnings = new ArrayList<String>();
         for (var node : standby.nodes().keySet()) {
@@ -112,6 +118,10 @@ final class StandbyLagTracker {
             } else if (!report.status().progress().problem().isEmpty()) {
                 warnings.add("standby node " + node + ": "
                         + LineSanitizer.of(report.status().progress().problem(), 500));
+            } else {
+                report.status()
+                        .warning()
+                        .ifPresent(text -> warnings.add("standby node " + node + ": " + LineSanitizer.of(text, 500)));
             }
         }
         var seconds = (long) lag(standby).seconds();

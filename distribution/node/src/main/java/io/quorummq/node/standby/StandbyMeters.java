@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
 public final class StandbyMeters {
     private StandbyMeters() {}
 
-    static void bindPrimary(MeterRegistry registry, Supplier<Optional<StandbyLag>> lag) {
-        bind(registry, lag, () -> Double.NaN);
+    static void bindPrimary(MeterRegistry registry, Supplier<Optional<StandbyLag>> lag, Supplier<Number> unverified) {
+        bind(registry, lag, () -> Double.NaN, unverified);
         gauge(
                 registry,
                 "quorummq.standby.missing.nodes",
@@ -31,10 +31,15 @@ public final class StandbyMeters {
                         .filter(progress -> progress.untilMillis() > 0)
                         .map(progress -> new StandbyLag(
                                 progress.lag(wall.instant()).toMillis() / 1e3, progress.bytesBehind(), 1, 1)),
-                () -> status.get().obstacle(wall.instant()).isEmpty() ? 1 : 0);
+                () -> status.get().obstacle(wall.instant()).isEmpty() ? 1 : 0,
+                () -> status.get().unverifiedCopies().size());
     }
 
-    private static void bind(MeterRegistry registry, Supplier<Optional<StandbyLag>> lag, Supplier<Number> ready) {
+    private static void bind(
+            MeterRegistry registry,
+            Supplier<Optional<StandbyLag>> lag,
+            Supplier<Number> ready,
+            Supplier<Number> unverified) {
         gauge(
                 registry,
                 "quorummq.standby.lag.seconds",
@@ -49,6 +54,10 @@ public final class StandbyMeters {
                 StandbyLag::bytes);
         Gauge.builder("quorummq.standby.ready", ready)
                 .description("1 if this standby node could take over now, otherwise 0; NaN on other nodes")
+                .register(registry);
+        Gauge.builder("quorummq.standby.unverified.copies", unverified)
+                .description(
+                        "Copies that the standby has kept aside, because the primary may lack some of their writes")
                 .register(registry);
     }
 

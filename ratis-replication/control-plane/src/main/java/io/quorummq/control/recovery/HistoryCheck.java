@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.recovery;
 
+import io.quorummq.replication.archive.HistoryVerdict;
+import io.quorummq.replication.archive.WriteGaps;
 import io.quorummq.replication.consensus.CommittedLog;
 import io.quorummq.replication.consensus.RaftStatus;
 import io.quorummq.replication.store.Entry;
@@ -26,32 +28,42 @@ final class HistoryCheck {
     }
 
     /**
-     * Compares the reader's last write with the log, or else with the {@link WriteGaps}. A recovery of the shard is no divergence.
+     * Compares the reader's last write with the log, or else with the {@link WriteGaps}. A reader from before a recovery of the shard
+     * counts as the same: the recovery was deliberate, and the reader sees it in the indexes.
      *
+     * @param lastWrite the cluster time of the reader's last write, or 0 if it is unknown
      * @param silence how long ago a majority last responded
      */
-    boolean hasDiverged(long index, long lastWrite, RaftStatus leader, Duration silence, CommittedLog log, Store store)
+    HistoryVerdict compare(
+            long index, long lastWrite, RaftStatus leader, Duration silence, CommittedLog log, Store store)
             throws IOException {
         if (index > leader.appliedIndex()) {
-            return index > Math.max(leader.committedIndex(), leader.fsyncedIndex())
+            var isLost = index > Math.max(leader.committedIndex(), leader.fsyncedIndex())
                     && overtakenFor(leader.term()).minus(silence).compareTo(DEPOSED_MAX) > 0;
+            return isLost ? HistoryVerdict.DIVERGED : HistoryVerdict.UNKNOWN;
         }
-        for (var back = 0; lastWrite > 0 && back < ENTRIES_WITHOUT_WRITE_MAX && back <= index; back++) {
+        if (lastWrite == store.clockMillis()
+                || Generation.ofIndex(leader.appliedIndex()).isAfter(Generation.ofIndex(index))) {
+            return HistoryVerdict.SAME;
+        }
+        for (var back = 0; back < ENTRIES_WITHOUT_WRITE_MAX; back++) {
+            if (back > index) {
+                return lastWrite == 0 ? HistoryVerdict.SAME : HistoryVerdict.DIVERGED;
+            }
             var entry = log.read(index - back).orElse(null);
             if (entry == null) {
-                return Generation.ofIndex(index).equals(Generation.ofIndex(leader.appliedIndex()))
-                        && WriteGaps.include(store, lastWrite);
+                break;
             }
-            if (entry.clockMillis() == lastWrite) {
-                return false;
+            if (entry.clockMillis() > 0 && entry.clockMillis() == lastWrite) {
+                return HistoryVerdict.SAME;
             }
             // A store drops an entry that was written for an earlier term, so a copy does not have its time.
             if (entry.clockMillis() > 0
                     && Entry.decode(entry.data()).term() == entry.position().term()) {
-                return true;
+                return lastWrite == 0 ? HistoryVerdict.UNKNOWN : HistoryVerdict.DIVERGED;
             }
         }
-        return false;
+        return WriteGaps.of(store).verdictOn(lastWrite, store.clockMillis());
     }
 
     private synchronized Duration overtakenFor(long term) {

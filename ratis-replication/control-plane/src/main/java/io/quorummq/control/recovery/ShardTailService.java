@@ -13,6 +13,7 @@ import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.archive.HistoryDivergedException;
+import io.quorummq.replication.archive.HistoryVerdict;
 import io.quorummq.replication.archive.LogBatch;
 import io.quorummq.replication.archive.ShippedEntry;
 import io.quorummq.replication.consensus.CommittedLog;
@@ -110,12 +111,19 @@ final class ShardTailService implements PeerService {
             return ShardTail.UNAVAILABLE;
         }
         var log = member.committedLog();
-        if (request.lastWrite().isPresent()
-                && history.hasDiverged(afterIndex, request.lastWrite().getAsLong(), status, silence, log, store)) {
+        var verdict = HistoryVerdict.SAME;
+        if (request.lastWrite().isPresent()) {
+            WriteGapRecorder.begin(shard);
+            verdict = history.compare(afterIndex, request.lastWrite().getAsLong(), status, silence, log, store);
+        }
+        if (verdict == HistoryVerdict.DIVERGED) {
             throw new HistoryDivergedException(shard.number());
         }
         if (afterIndex > Math.min(head.index(), status.appliedIndex())) {
             return request.lastWrite().isPresent() ? ShardTail.OVERTAKEN : ShardTail.UNAVAILABLE;
+        }
+        if (verdict == HistoryVerdict.UNKNOWN) {
+            return new ShardTail(LogBatch.missing(shard.number()), 0);
         }
         var dependencies = store.table().find(ShardDependencies.FILE).orElse(null);
         var entries = new ArrayList<ShippedEntry>();

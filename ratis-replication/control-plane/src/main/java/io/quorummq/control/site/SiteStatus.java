@@ -37,6 +37,19 @@ public record SiteStatus(
         return isReady ? excessiveLag(now) : Optional.of("has no complete copy yet");
     }
 
+    /** Returns the directories of the copies that this standby node has kept aside. */
+    public List<String> unverifiedCopies() {
+        return details.map(Details::unverifiedCopies).orElse(List.of());
+    }
+
+    /** Describes what needs an operator's attention although it is no obstacle. */
+    public Optional<String> warning() {
+        return unverifiedCopies().isEmpty()
+                ? Optional.empty()
+                : Optional.of("the primary may lack writes that this node has kept in "
+                        + String.join(" and ", unverifiedCopies()) + ": see docs/operations/standby.md");
+    }
+
     Optional<FormerFiles> former() {
         return details.flatMap(Details::former);
     }
@@ -68,10 +81,13 @@ public record SiteStatus(
      *
      * @param former the files to which a sealed primary can return, or a standby node while it has no better copy
      * @param services what the node's own configuration makes it run as a primary, such as backups and plugins
+     * @param unverifiedCopies see {@link StandbyCopy#unverifiedCopies}
      */
-    public record Details(boolean isRemoved, Optional<FormerFiles> former, List<String> services) {
+    public record Details(
+            boolean isRemoved, Optional<FormerFiles> former, List<String> services, List<String> unverifiedCopies) {
         public Details {
             services = List.copyOf(services);
+            unverifiedCopies = List.copyOf(unverifiedCopies);
         }
     }
 

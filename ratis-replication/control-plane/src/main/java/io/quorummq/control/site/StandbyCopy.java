@@ -46,6 +46,9 @@ public interface StandbyCopy {
     /** Describes the damage that scrubbing or {@link #verify} has found. Does not block. */
     Optional<String> damage();
 
+    /** Returns the directories of the earlier copies that were replaced without proof of the same history. Does not block. */
+    List<String> unverifiedCopies();
+
     /** Reads all files while the copy keeps following, and fails unless it is complete, intact and of the primary's history. */
     void verify() throws IOException, InterruptedException;
 

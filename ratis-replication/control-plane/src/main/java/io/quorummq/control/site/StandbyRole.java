@@ -82,7 +82,8 @@ public final class StandbyRole {
                 applied.seal(),
                 applied.isConsistent(),
                 progress,
-                Optional.of(new SiteStatus.Details(state.isRemoved().isPresent(), former, start.services())));
+                Optional.of(new SiteStatus.Details(
+                        state.isRemoved().isPresent(), former, start.services(), copy.unverifiedCopies())));
     }
 
     private Optional<String> problem(SiteState state, SiteStatus.Progress progress) {

@@ -42,6 +42,11 @@ final class SimulatedCopy implements StandbyCopy, StandbyCopy.Frozen {
     }
 
     @Override
+    public List<String> unverifiedCopies() {
+        return List.of();
+    }
+
+    @Override
     public Applied applied() {
         var copy = node.copy;
         return copy == null

@@ -138,7 +138,7 @@ final class SimulatedSiteProcess implements StartCheck {
                 sites.serves(node),
                 SiteStatus.Progress.NONE,
                 Optional.of(new SiteStatus.Details(
-                        false, state.sealedFiles(0, node.member.cluster.sealedMillis), List.of())));
+                        false, state.sealedFiles(0, node.member.cluster.sealedMillis), List.of(), List.of())));
     }
 
     @Override

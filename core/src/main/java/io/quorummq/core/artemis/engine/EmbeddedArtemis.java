@@ -46,7 +46,10 @@ import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.DelayTargets;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.ExclusiveConsumers;
 import io.quorummq.core.artemis.queue.ExpiryScanPlugin;
+import io.quorummq.core.artemis.queue.MessageGroupLimit;
+import io.quorummq.core.artemis.queue.SeenEngine;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
 import io.quorummq.core.artemis.queue.catalog.DeletedTemporaryQueues;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
@@ -56,11 +59,9 @@ import io.quorummq.core.artemis.queue.catalog.QueueCreationTimes;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.queue.consumer.BrowserRules;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
-import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
 import io.quorummq.core.artemis.queue.consumer.UnreadBodyPlugin;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
-import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.queue.send.DivertCopyPlugin;
 import io.quorummq.core.artemis.queue.send.FederationDurabilityPlugin;
 import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
@@ -249,6 +250,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new UnsafeCorePacketGuard(),
                 new SelectorDepthLimit(),
                 new FilterCorrector(),
+                new MessageGroupLimit(context.part(ClientStateLimits.class).groupBytesMax()),
                 new ExclusiveConsumers(server::getStorageManager),
                 new HttpTunnelCleaner(),
                 new LostConnectionCloser(server),

@@ -9,8 +9,6 @@ import io.quorummq.core.artemis.queue.balance.MessageLedger;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.Origin;
-import io.quorummq.core.artemis.queue.seen.SeenEngine;
-import io.quorummq.core.artemis.queue.seen.SeenMessages;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;

@@ -7,7 +7,6 @@ import io.quorummq.core.artemis.queue.delay.BucketQueue;
 import io.quorummq.core.artemis.queue.delay.BucketRegistry;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.routing.QueuePostOffice;
-import io.quorummq.core.artemis.queue.seen.SeenEngine;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;

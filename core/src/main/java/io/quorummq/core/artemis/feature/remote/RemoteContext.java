@@ -7,7 +7,7 @@ import io.quorummq.core.artemis.feature.consumer.ClientCloser;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.queue.EngineContext;
-import io.quorummq.core.artemis.queue.seen.SeenEngine;
+import io.quorummq.core.artemis.queue.SeenEngine;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;

@@ -42,9 +42,14 @@ public final class ClientStateLimits implements EnginePart {
         MatchCache.install(server.getSecurityRepository(), quarterBytes, roles -> {});
     }
 
+    /** Returns the memory for the message groups of all queues together. */
+    public long groupBytesMax() {
+        return quarterBytes;
+    }
+
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(new MessageGroupLimit(quarterBytes), new SessionMetadataLimit());
+        return List.of(new SessionMetadataLimit());
     }
 
     @Override

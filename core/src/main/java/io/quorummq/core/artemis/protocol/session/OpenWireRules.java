@@ -5,7 +5,7 @@ import static io.quorummq.core.artemis.message.OpenWire.call;
 
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.message.OpenWireMessageSize;
-import io.quorummq.core.artemis.queue.consumer.ExclusiveConsumers;
+import io.quorummq.core.artemis.queue.ExclusiveConsumers;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.queue.seen;
+package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LogLimiter;
@@ -75,7 +75,7 @@ public final class SeenEngine implements EnginePart {
     public void remove(Queue queue) {
         var seen = queues.remove(queue.getID());
         if (seen != null) {
-            // The caller may hold the post office's monitor, which must not be taken before that of a queue.
+            // The caller may hold the post office's monitor, which every send needs.
             execute(queue, () -> seen.stop(true));
         }
     }

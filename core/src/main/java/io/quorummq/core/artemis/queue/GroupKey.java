@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.queue.group;
+package io.quorummq.core.artemis.queue;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.limit.state;
+package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.limit.state.ClientStateLimits;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.QueueBinding;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Installs {@link LimitedMessageGroups} in a queue when it gets a consumer. Artemis would remember every group until
  * its consumer closes.
  */
-final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
+public final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
 
     private final AtomicLong freeBytes;
 
@@ -25,7 +26,7 @@ final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
      *
      * @param bytesMax the memory limit for the groups of all queues together
      */
-    MessageGroupLimit(long bytesMax) {
+    public MessageGroupLimit(long bytesMax) {
         freeBytes = new AtomicLong(bytesMax);
     }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.limit.state;
+package io.quorummq.core.artemis.queue;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.queue.group;
+package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.group.GroupSchedule;
 import java.util.function.BooleanSupplier;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.queue.consumer;
+package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.WriteCompletion;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;

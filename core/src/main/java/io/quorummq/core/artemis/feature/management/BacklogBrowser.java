@@ -50,7 +50,7 @@ final class BacklogBrowser {
     CompletableFuture<BrowseResult> visible() {
         var end = nanoTime.getAsLong() + SEARCH_NANOS;
         return backlog.step(() -> {
-            backlog.inMemory(all -> all.forEachRemaining(this::examine));
+            backlog.readMemory(this::examine);
             for (var pages = 0; !isFull() && !hasAllIds() && backlog.nextPage(mayHold); pages++) {
                 if (pages > 0 && nanoTime.getAsLong() - end > 0) {
                     return result(true);

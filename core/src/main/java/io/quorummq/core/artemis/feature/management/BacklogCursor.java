@@ -3,11 +3,11 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.WaitingMessages;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
@@ -55,15 +56,18 @@ final class BacklogCursor {
                 done -> new FutureExecutor(store == null ? queue.getExecutor() : store.getExecutor()).call(work));
     }
 
-    /**
-     * Iterates over the messages in memory while no consumer can take them. Properties decoded after a message is
-     * consumed would stay charged to the address forever.
-     */
-    void inMemory(Consumer<Iterator<MessageReference>> look) {
-        synchronized (queue) {
-            try (var all = queue.iterator()) {
-                look.accept(all);
-            }
+    /** Returns the matching messages in memory. The caller must close the iterator. */
+    WaitingMessages inMemory(Predicate<MessageReference> matches) {
+        return new WaitingMessages(queue, matches);
+    }
+
+    /** Passes each message in memory to a reader, which must not look up, create or route. */
+    void readMemory(Consumer<MessageReference> reader) {
+        try (var none = inMemory(ref -> {
+            reader.accept(ref);
+            return false;
+        })) {
+            var unused = none.hasNext();
         }
     }
 

@@ -65,7 +65,7 @@ final class DeadLetterSummary {
     }
 
     private boolean countMemory() {
-        backlog.inMemory(all -> all.forEachRemaining(this::add));
+        backlog.readMemory(this::add);
         return backlog.nextPage(page -> true);
     }
 

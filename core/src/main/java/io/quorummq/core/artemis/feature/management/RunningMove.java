@@ -16,11 +16,12 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -161,7 +162,10 @@ final class RunningMove {
         if (!checkedSource(request, operator, remote).getID().equals(source.getID())) {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", request.queue());
         }
-        var batch = batchOf(empty -> backlog.inMemory(all -> empty.fill(all, this::isSelected)));
+        MoveBatch batch;
+        try (var selected = backlog.inMemory(this::isSelected)) {
+            batch = batchOf(selected, ref -> true);
+        }
         skippedInMemory = batch.skipped();
         if (!batch.refs().isEmpty()) {
             emptyLooks = 0;
@@ -181,16 +185,16 @@ final class RunningMove {
             page = backlog.readPage().stream().filter(this::isSelected).toList();
         }
         var unread = page.listIterator();
-        var batch = batchOf(empty -> empty.fill(unread, ref -> backlog.isUnread(ref) && isSelected(ref)));
+        var batch = batchOf(unread, ref -> backlog.isUnread(ref) && isSelected(ref));
         page = page.subList(unread.nextIndex(), page.size());
         skippedOnPages += batch.skipped();
         return transfers.move(source, batch.refs(), batch.targets(), true, operator.userId());
     }
 
-    private MoveBatch batchOf(Consumer<MoveBatch> filling) {
+    private MoveBatch batchOf(Iterator<MessageReference> messages, Predicate<MessageReference> isMeant) {
         var atOnce = Math.max(1, Math.min(BATCH_MAX, request.perSecond() / BATCHES_PER_SECOND));
         var batch = new MoveBatch(request, operator, remote, Math.min(atOnce, remaining()));
-        filling.accept(batch);
+        batch.fill(messages, isMeant);
         problem = batch.skipped() > 0 ? batch.problem() : problem;
         return batch;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the first messages of an outbox and holds them until they are acknowledged. The queue's monitor guards them. */
+/** Takes the first messages of an outbox and holds them until they are acknowledged. */
 final class OutboxConsumer implements Consumer {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxConsumer.class);
 
@@ -40,7 +40,7 @@ final class OutboxConsumer implements Consumer {
     }
 
     @Override
-    public HandleStatus handle(MessageReference ref) {
+    public synchronized HandleStatus handle(MessageReference ref) {
         if (held.size() >= MESSAGES_MAX || bytes >= BYTES_MAX) {
             return HandleStatus.BUSY;
         }
@@ -57,25 +57,21 @@ final class OutboxConsumer implements Consumer {
     }
 
     /** Returns the held messages in order. Unless there are none, the caller must poll again later. */
-    List<MessageReference> poll() {
-        synchronized (queue) {
-            isBusy = !held.isEmpty();
-            return getDeliveringMessages();
-        }
+    synchronized List<MessageReference> poll() {
+        isBusy = !held.isEmpty();
+        return getDeliveringMessages();
     }
 
-    long bytesOf(List<MessageReference> refs) {
-        synchronized (queue) {
-            return refs.stream()
-                    .mapToLong(ref ->
-                            Objects.requireNonNull(held.get(ref.getMessageID())).bytes())
-                    .sum();
-        }
+    synchronized long bytesOf(List<MessageReference> refs) {
+        return refs.stream()
+                .mapToLong(ref ->
+                        Objects.requireNonNull(held.get(ref.getMessageID())).bytes())
+                .sum();
     }
 
     /** Forgets messages whose acknowledgement is durable, and asks the queue for more. */
     void release(List<Long> ids) {
-        synchronized (queue) {
+        synchronized (this) {
             for (var id : ids) {
                 bytes -= Objects.requireNonNull(held.remove(id)).bytes();
             }
@@ -83,24 +79,18 @@ final class OutboxConsumer implements Consumer {
         queue.deliverAsync();
     }
 
-    boolean isIdle() {
-        synchronized (queue) {
-            return !isBusy;
-        }
+    synchronized boolean isIdle() {
+        return !isBusy;
     }
 
     /** Returns when the first held message was stored. */
-    Optional<Instant> oldest() {
-        synchronized (queue) {
-            return held.values().stream().findFirst().map(first -> Instant.ofEpochMilli(first.storedMillis()));
-        }
+    synchronized Optional<Instant> oldest() {
+        return held.values().stream().findFirst().map(first -> Instant.ofEpochMilli(first.storedMillis()));
     }
 
     @Override
-    public List<MessageReference> getDeliveringMessages() {
-        synchronized (queue) {
-            return held.values().stream().map(HeldMessage::ref).toList();
-        }
+    public synchronized List<MessageReference> getDeliveringMessages() {
+        return held.values().stream().map(HeldMessage::ref).toList();
     }
 
     /** Does nothing, because the message is sent with its batch. */

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.message.convert;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
@@ -11,7 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
@@ -34,8 +37,9 @@ final class DeliveryReservation {
     private final Channel channel;
     private final ChannelFutureListener onClose = closed -> release();
     private final AtomicReference<State> state = new AtomicReference<>(State.UNUSED);
-    private volatile boolean isAwaited;
-    private volatile boolean wasAwaited;
+    private boolean isAwaited;
+    private boolean wasAwaited;
+    private boolean wasUsable;
     private volatile @Nullable Future<?> stallCheck;
 
     private enum State {
@@ -69,43 +73,41 @@ final class DeliveryReservation {
 
     /** Gives the consumer one round of deliveries to use the memory. Its message may have gone to another consumer. */
     private void offer() {
-        var queue = consumer.getQueue();
         promptIfAwaited();
-        queue.getExecutor().execute(() -> {
-            // Waits for a direct delivery on a producer's thread.
-            synchronized (queue) {
-                if (!wasAwaited) {
-                    withdrawIfBelow(Long.MAX_VALUE);
-                } else if (state.compareAndSet(State.UNUSED, State.DECLINED)) {
-                    // Without a pause, consumers that are stopped or lack credit would pass the memory around in a busy
-                    // loop.
-                    reserved.close();
-                    BackgroundTasks.after(channel.eventLoop(), RETRY_PAUSE, this::releaseAndPrompt);
-                }
-            }
-        });
+        consumer.getQueue().getExecutor().execute(this::endOffer);
+    }
+
+    private synchronized void endOffer() {
+        var queue = consumer.getQueue();
+        var deliverLock = (ReentrantLock) ArtemisFields.QUEUE_DELIVER_LOCK.get((QueueImpl) queue);
+        if (wasUsable && state.get() == State.UNUSED && deliverLock.isLocked()) {
+            // A direct delivery on a producer's thread may be about to use the memory.
+            queue.getExecutor().execute(this::endOffer);
+        } else if (!wasAwaited) {
+            withdrawIfBelow(Long.MAX_VALUE);
+        } else if (state.compareAndSet(State.UNUSED, State.DECLINED)) {
+            // Without a pause, consumers that are stopped or lack credit would pass the memory around in a busy loop.
+            reserved.close();
+            BackgroundTasks.after(channel.eventLoop(), RETRY_PAUSE, this::releaseAndPrompt);
+        }
     }
 
     private void promptIfAwaited() {
-        // The consumer is offered messages under this lock, so a denial cannot be missed.
-        synchronized (consumer.getQueue()) {
-            if (!isAwaited || consumer.isClosed()) {
-                return;
-            }
+        if (isAwaited() && !consumer.isClosed()) {
+            consumer.promptDelivery();
         }
-        consumer.promptDelivery();
     }
 
     /** Returns whether a conversion can start. If not, the consumer is prompted when that changes. */
-    boolean isUsable() {
+    synchronized boolean isUsable() {
         isAwaited = state.get() != State.UNUSED || !reserved.isHeld();
-        if (isAwaited) {
-            wasAwaited = true;
-        }
+        wasAwaited |= isAwaited;
+        wasUsable |= !isAwaited;
         return !isAwaited;
     }
 
-    boolean isAwaited() {
+    /** Waits for {@link #isUsable}, so that a denial cannot be missed. */
+    synchronized boolean isAwaited() {
         return isAwaited;
     }
 

@@ -82,4 +82,25 @@ public final class QueueAddress {
             throw new IllegalStateException("failed to look up the queues of address " + address, e);
         }
     }
+
+    /** Works like {@link #bindingsOf}, without the {@linkplain #isListener listeners} that the name does not single out. */
+    public static List<Binding> targetsOf(ActiveMQServer server, SimpleString destination) {
+        var address = CompositeAddress.extractAddressName(destination);
+        var named = address.equals(destination) ? null : CompositeAddress.extractQueueName(destination);
+        return bindingsOf(server, address).stream()
+                .filter(binding -> !(binding.getBindable() instanceof Queue queue)
+                        || queue.getName().equals(named)
+                        || !isListener(server, queue, address))
+                .toList();
+    }
+
+    /**
+     * Returns whether a queue only listens in on an address, through a wildcard or as a non-durable subscription. It gets
+     * messages, but does not store them in the place of the address's own queues.
+     */
+    public static boolean isListener(ActiveMQServer server, Queue queue, SimpleString address) {
+        return queue.getAddress().equals(address)
+                ? !queue.isDurable() && queue.getRoutingType() == RoutingType.MULTICAST
+                : server.getConfiguration().getWildcardConfiguration().isWild(queue.getAddress());
+    }
 }

@@ -90,7 +90,7 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
 
     /** Returns whether the address has a queue, or an exclusive divert in its place. */
     private boolean hasQueue(SimpleString address) throws Exception {
-        return QueueAddress.bindingsOf(server, address).stream()
+        return QueueAddress.targetsOf(server, address).stream()
                 .anyMatch(binding -> binding.getBindable() instanceof Queue queue
                         ? queue.getRoutingType() == RoutingType.ANYCAST
                         : binding.isExclusive());

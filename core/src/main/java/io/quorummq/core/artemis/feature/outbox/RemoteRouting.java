@@ -188,7 +188,7 @@ final class RemoteRouting implements SendStep {
     private boolean isExtraCopy(Message message, Routing routing) {
         return routing.diverts()
                 .filter(divert -> !divert.isExclusive())
-                .flatMap(divert -> QueueAddress.bindingsOf(server, divert.getAddress()).stream())
+                .flatMap(divert -> QueueAddress.targetsOf(server, divert.getAddress()).stream())
                 .anyMatch(binding -> binding.getBindable() instanceof Queue
                         && (binding.getFilter() == null || binding.getFilter().match(message)));
     }

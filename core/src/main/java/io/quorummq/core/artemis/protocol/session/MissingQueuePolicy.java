@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -18,7 +19,7 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
  * and states the kind of destination in a prefix of its name.
  */
 record MissingQueuePolicy(ActiveMQServer server, ServerSession session) {
-    /** Does nothing for a topic, or if another queue or a divert takes the message. */
+    /** Does nothing for a topic, or if another queue or a divert takes the message. A listener is no substitute. */
     void requireQueue(SimpleString destination) throws Exception {
         var address = CompositeAddress.extractAddressName(destination);
         if (!lacksQueue(address)) {
@@ -39,12 +40,10 @@ record MissingQueuePolicy(ActiveMQServer server, ServerSession session) {
             return false;
         }
         var bindings = server.getPostOffice().getAddressManager().getBindingsForRoutingAddress(address);
-        // A wildcard subscription to topics is no substitute for a queue that the client has asked for.
         return bindings == null
                 || bindings.getBindings().stream()
-                        .allMatch(binding -> hasQueuePrefix(address)
-                                && binding.getBindable() instanceof Queue queue
-                                && queue.getRoutingType() == RoutingType.MULTICAST);
+                        .allMatch(binding -> binding.getBindable() instanceof Queue queue
+                                && QueueAddress.isListener(server, queue, address));
     }
 
     private boolean isForQueues(SimpleString address) {

@@ -174,6 +174,11 @@ record SessionSendRules(
                 admission.halfMessages().perform(session, queue, message, tx != null && !session.commitsEachSend());
                 return Optional.empty();
             }
+            if (queue == null && session.getRoutingTypeFromPrefix(named, routing) == RoutingType.ANYCAST) {
+                MessageRouter.of(server)
+                        .createQueueDespiteListeners(
+                                session, withoutPrefix(named), session.commitsEachSend() ? null : tx);
+            }
         } catch (SendRejectedException rejection) {
             throw reject(tx, message, rejection);
         } catch (CmqException halfMessageError) {

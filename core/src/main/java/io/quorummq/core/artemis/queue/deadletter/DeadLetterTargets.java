@@ -55,7 +55,7 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
                 && !address.isEmpty()
                 && !isOwnAddress(queue, address)
                 && (settings.isAutoCreateDeadLetterResources()
-                        || !QueueAddress.bindingsOf(server, address).isEmpty());
+                        || !QueueAddress.targetsOf(server, address).isEmpty());
         return isUsable ? Optional.of(new Target(address, true)) : Optional.empty();
     }
 
@@ -147,7 +147,7 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
         var name = CompositeAddress.extractQueueName(address);
         Binding other = null;
         // A lookup by name would lock the post office, and an expiry holds the monitor of its queue.
-        for (var binding : QueueAddress.bindingsOf(server, address)) {
+        for (var binding : QueueAddress.targetsOf(server, address)) {
             if (binding.getBindable() instanceof Queue queue) {
                 if (queue.getName().equals(name)) {
                     return binding;

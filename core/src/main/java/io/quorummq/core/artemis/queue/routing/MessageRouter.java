@@ -16,11 +16,15 @@ import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -95,7 +99,7 @@ public final class MessageRouter implements SendStep {
             return route(routing);
         }
         // Artemis looks up no queues for a wildcard address.
-        routing.only = server.getPostOffice().getBinding(queue.getName());
+        routing.only = server.getPostOffice().getAddressManager().getBinding(queue.getName());
         if (routing.only == null
                 || (queue.getFilter() != null && !queue.getFilter().match(stored))) {
             UnstoredMessages.deleteBody(stored);
@@ -151,6 +155,23 @@ public final class MessageRouter implements SendStep {
         return run(routing, session);
     }
 
+    /**
+     * Has a session create the missing queue for an anycast message, or rejects the message. Artemis does so only if no
+     * listener is bound to the address.
+     */
+    public void createQueueDespiteListeners(ServerSession session, SimpleString address, @Nullable Transaction tx)
+            throws Exception {
+        if (targets.hasOnlyListeners(address)
+                && session.checkAutoCreate(QueueConfiguration.of(address).setRoutingType(RoutingType.ANYCAST))
+                        == AutoCreateResult.NOT_FOUND) {
+            var missing = ActiveMQMessageBundle.BUNDLE.addressDoesNotExist(address);
+            if (tx != null) {
+                tx.markAsRollbackOnly(missing);
+            }
+            throw missing;
+        }
+    }
+
     /** Returns the address that this thread has passed to {@link #send}. */
     public SimpleString addressOfSend(Message message) {
         var current = THREAD.get().current;
@@ -193,7 +214,13 @@ public final class MessageRouter implements SendStep {
                             context.getTransaction(),
                             original,
                             divert),
-                    () -> server.getPostOffice().route(copy, context, false));
+                    () -> {
+                        if (context.getServerSession() != null && context.getRoutingType() == RoutingType.ANYCAST) {
+                            createQueueDespiteListeners(
+                                    context.getServerSession(), context.getAddress(copy), context.getTransaction());
+                        }
+                        return server.getPostOffice().route(copy, context, false);
+                    });
         } catch (Exception e) {
             // The original is stored after its copies, so it fails with them.
             UnstoredMessages.deleteBody(original.message);
@@ -293,15 +320,15 @@ public final class MessageRouter implements SendStep {
                 // The filters of automatic dead-letter and expiry queues expect the bare address.
                 message.setAddress(routing.address);
             }
-            if (context.getQueueCount() > 0) {
-                preferAutomaticQueue(routing);
-                leaveOutFullAddresses(routing);
-                routing.root.stored += context.getContexListing().size();
-            } else if (!routing.isReplaced && routing.origin != Origin.OTHER) {
-                var failure = targets.whyNoQueue(routing);
-                if (failure.isPresent()) {
-                    unstored.add(routing, failure.get());
-                }
+            preferAutomaticQueue(routing);
+            var isReached = targets.isReached(routing);
+            if (!isReached && !routing.isReplaced && routing.origin != Origin.OTHER) {
+                noteMiss(routing);
+            }
+            if (leaveOutFullAddresses(routing) ? targets.isReached(routing) : isReached) {
+                routing.root.stored++;
+            } else if (routing.decidesLeaving()) {
+                leaveOutListeners(routing);
             }
             if (!routing.isCopy()) {
                 unstored.settle(routing);
@@ -310,6 +337,47 @@ public final class MessageRouter implements SendStep {
             UnstoredMessages.deleteBody(message);
             throw abort(routing.root, e);
         }
+    }
+
+    /** Notes that no target has taken the message. Listeners get it only if that is all that becomes of it. */
+    private void noteMiss(Routing routing) throws ActiveMQException {
+        var isHeard = routing.context.getQueueCount() > 0;
+        if (isHeard && routing.context.getRoutingType() == RoutingType.MULTICAST && !routing.leavesQueue()) {
+            return;
+        }
+        if (routing.origin == Origin.EXPIRY
+                && !routing.isRedirected
+                && QueueAddress.targetsOf(server, routing.address).isEmpty()) {
+            // Artemis would have discarded the message if no listener were bound to the expiry address.
+            routing.root.stored++;
+            return;
+        }
+        var failure = targets.whyNoQueue(routing).orElse(null);
+        if (failure == null) {
+            return;
+        }
+        var action = routing.origin.actionFor(failure.reason());
+        if (isHeard && failure.reason() == MessageEnd.NO_SUBSCRIBER) {
+            action = Origin.Action.NONE;
+        } else if (isHeard && isRedirectedByArtemis(routing)) {
+            // Artemis takes the listeners for a route.
+            action = Origin.Action.DEAD_LETTER;
+        }
+        unstored.add(routing, failure, action);
+        if (action == Origin.Action.REJECT || action == Origin.Action.DEAD_LETTER) {
+            leaveOutListeners(routing);
+        }
+    }
+
+    private static void leaveOutListeners(Routing routing) {
+        routing.context.clear().setReusable(false);
+    }
+
+    /** A listener that is full misses the message, which has no other consequence. */
+    private Origin.Action actionIfFull(Queue queue, Routing routing) {
+        return targets.isListener(queue, routing)
+                ? Origin.Action.DROP
+                : routing.origin.actionFor(MessageEnd.ADDRESS_FULL);
     }
 
     private boolean isRedirectedByArtemis(Routing routing) {
@@ -338,14 +406,16 @@ public final class MessageRouter implements SendStep {
     /**
      * Keeps a message from full addresses where Artemis would do more harm: it fails the transaction, which other moved
      * messages share, and deletes the body of a large message, which other addresses share.
+     *
+     * @return whether a queue was left out
      */
-    private void leaveOutFullAddresses(Routing routing) throws ActiveMQException {
+    private boolean leaveOutFullAddresses(Routing routing) throws ActiveMQException {
         var context = routing.context;
         var sharesBody = routing.message.isLargeMessage()
                 && context.getContexListing().size() > 1
                 && !routing.message.hasScheduledDeliveryTime();
         if (!routing.leavesQueue() && !sharesBody) {
-            return;
+            return false;
         }
         var queues = queuesOf(context);
         var full = queues.stream()
@@ -354,16 +424,20 @@ public final class MessageRouter implements SendStep {
                         && (pages.dropsMessages() || (routing.leavesQueue() && pages.rejectsMessages())))
                 .toList();
         if (full.isEmpty()) {
-            return;
+            return false;
         }
         context.clear().setReusable(false);
         for (var queue : queues) {
             if (full.contains(queue)) {
-                unstored.add(routing, new NotStored(MessageEnd.ADDRESS_FULL, queue.getAddress(), queue));
+                unstored.add(
+                        routing,
+                        new NotStored(MessageEnd.ADDRESS_FULL, queue.getAddress(), queue),
+                        actionIfFull(queue, routing));
             } else {
                 context.addQueue(queue.getAddress(), queue);
             }
         }
+        return true;
     }
 
     /** Fails the caller's transaction, as Artemis does for a full address. */
@@ -398,11 +472,16 @@ public final class MessageRouter implements SendStep {
         var full = EnginePagingStore.addressesThatDropped(message);
         var routing = full.isEmpty() || result != RoutingStatus.OK ? null : find(message, context);
         if (routing != null) {
-            routing.root.stored -= full.size();
-            queuesOf(context).stream()
+            var dropped = queuesOf(context).stream()
                     .filter(queue -> full.contains(queue.getAddress()))
-                    .forEach(queue -> unstored.addDropped(
-                            routing, new NotStored(MessageEnd.ADDRESS_FULL, queue.getAddress(), queue)));
+                    .toList();
+            if (!dropped.stream().allMatch(queue -> targets.isListener(queue, routing))) {
+                routing.root.stored--;
+            }
+            dropped.forEach(queue -> unstored.addDropped(
+                    routing,
+                    new NotStored(MessageEnd.ADDRESS_FULL, queue.getAddress(), queue),
+                    actionIfFull(queue, routing)));
         }
         if (message.getUserContext(Routing.class) != null) {
             message.setUserContext(Routing.class, null);

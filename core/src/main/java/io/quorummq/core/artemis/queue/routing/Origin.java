@@ -12,6 +12,8 @@ import io.quorummq.core.queue.MessageEnd;
  *
  * <p>A message that {@linkplain Source#QUEUE leaves a queue} stays there unless some queue stores it or a copy of it. An
  * expired one first tries the dead-letter queue. Their rows therefore apply only if another copy was stored.
+ *
+ * <p>Listeners are no targets, so the table applies whether or not one would take the message.
  */
 public enum Origin {
     // The columns: source; the target is missing, is disabled, filters the message out, is full and drops messages.
@@ -54,7 +56,9 @@ public enum Origin {
         /** The message becomes an undeliverable dead letter. */
         DEAD_LETTER,
         /** The message is counted as dropped, because the user has configured that. */
-        DROP
+        DROP,
+        /** Nothing is counted, because listeners were all that its topic had to serve. */
+        NONE
     }
 
     private final Source source;

@@ -13,6 +13,7 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.Divert;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The routing of one message or copy. That of the original collects the results of its copies. One thread uses it. */
@@ -25,6 +26,8 @@ public final class Routing {
 
     private final @Nullable Routing parent;
     private final @Nullable Divert divert;
+    /** Whether a retry returns the message to one queue of its address. Artemis removes that header while it routes. */
+    private final boolean hasQueueId;
 
     Message message;
     RoutingContext context;
@@ -41,7 +44,7 @@ public final class Routing {
     boolean isReplaced;
     /** Whether Artemis passes the message on because of {@code send-to-dla-on-no-route}. */
     boolean isRedirected;
-    /** In the root, the number of addresses that store the message or a copy. */
+    /** In the root, the number of targets that store the message or a copy. */
     int stored;
     /** In the root, the message and the copies that were not stored. */
     final List<Failure> failures = new ArrayList<>();
@@ -52,11 +55,10 @@ public final class Routing {
      * @param spare a copy of a large message for its dead letter, because Artemis deletes the body of the message itself
      */
     record Failure(
-            NotStored outcome, Routing routing, @Nullable Message spare) {
-        Origin.Action action() {
-            return routing.origin.actionFor(outcome.reason());
-        }
-    }
+            NotStored outcome,
+            Origin.Action action,
+            Routing routing,
+            @Nullable Message spare) {}
 
     Routing(Origin origin, Message message, RoutingContext context, @Nullable Transaction tx) {
         this(origin, message, context, tx, null, null);
@@ -76,6 +78,7 @@ public final class Routing {
         this.tx = tx;
         this.parent = parent;
         this.divert = divert;
+        this.hasQueueId = origin == Origin.RETRY && message.getExtraBytesProperty(Message.HDR_ROUTE_TO_IDS) != null;
         this.root = parent == null ? this : parent.root;
         this.depth = parent == null ? 0 : parent.depth + 1;
     }
@@ -134,6 +137,18 @@ public final class Routing {
                 failure.addSuppressed(e);
             }
         }
+    }
+
+    /** Returns whether the message is for one queue, which is then its target whatever its kind. */
+    boolean namesQueue() {
+        return ((only != null || hasQueueId) && !isRedirected)
+                || dropsQueueName
+                || CompositeAddress.isFullyQualified(message.getAddress());
+    }
+
+    /** Returns whether the message will stay in the queue that it was to leave unless this routing stores it. */
+    boolean decidesLeaving() {
+        return leavesQueue() && root.stored == 0 && (divert == null || divert.isExclusive());
     }
 
     boolean leavesQueue() {

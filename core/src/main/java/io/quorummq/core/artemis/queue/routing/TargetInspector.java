@@ -11,13 +11,59 @@ import java.util.Optional;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
+import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out why the target of a routing does not store its message. */
+/** Finds out whether the target of a routing stores its message, and why not. */
 record TargetInspector(ActiveMQServer server) {
+    /** Returns whether a queue other than a listener is about to get the message. */
+    boolean isReached(Routing routing) {
+        for (var listed : routing.context.getContexListing().values()) {
+            if (hasTarget(listed.getDurableQueues(), routing) || hasTarget(listed.getNonDurableQueues(), routing)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasTarget(List<Queue> queues, Routing routing) {
+        for (var i = 0; i < queues.size(); i++) {
+            if (!isListener(queues.get(i), routing)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean isListener(Queue queue, Routing routing) {
+        return (QueueAddress.isListener(server, queue, routing.address) || isHiddenByQueue(queue, routing))
+                && !routing.namesQueue();
+    }
+
+    /** A message without a routing type is meant for the queue, and not for a topic of the same name. */
+    private boolean isHiddenByQueue(Queue subscription, Routing routing) {
+        return routing.context.getRoutingType() == null
+                && subscription.getRoutingType() == RoutingType.MULTICAST
+                && !QueueAddress.isAutomatic(subscription)
+                && server.getPostOffice().getAddressManager().getBinding(routing.address)
+                        instanceof LocalQueueBinding named
+                && QueueAddress.isPlain(named.getQueue());
+    }
+
+    /** Returns whether all queues that are bound to the address are listeners, and there is one. */
+    boolean hasOnlyListeners(SimpleString destination) throws Exception {
+        var address = CompositeAddress.extractAddressName(destination);
+        var bindings = server.getPostOffice().getAddressManager().getBindingsForRoutingAddress(address);
+        return bindings != null
+                && bindings.hasLocalBinding()
+                && bindings.getBindings().stream()
+                        .allMatch(binding -> !(binding.getBindable() instanceof Queue queue)
+                                || QueueAddress.isListener(server, queue, address));
+    }
+
     /** Returns why no queue has taken the message. The result is empty if its address only passes messages on. */
     Optional<NotStored> whyNoQueue(Routing routing) {
         var named = Objects.requireNonNullElse(routing.message.getAddressSimpleString(), routing.address);
@@ -39,7 +85,6 @@ record TargetInspector(ActiveMQServer server) {
         return Optional.of(new NotStored(isQualified ? MessageEnd.UNROUTABLE : reasonOf(routing), address, null));
     }
 
-    /** A queue with a wildcard address only listens in, as a subscription does. */
     private static boolean isMeant(Queue queue, SimpleString address, @Nullable RoutingType type) {
         return CompositeAddress.isFullyQualified(address)
                 ? queue.getName().equals(CompositeAddress.extractQueueName(address))

@@ -54,16 +54,15 @@ public final class UnstoredMessages {
     }
 
     /** Notes a failure. What follows from it depends on the other copies, so it waits for {@link #settle}. */
-    void add(Routing routing, NotStored outcome) throws ActiveMQException {
-        var needsSpare = routing.isCopy()
-                && routing.message.isLargeMessage()
-                && routing.origin.actionFor(outcome.reason()) == Origin.Action.DEAD_LETTER;
-        routing.root.failures.add(new Routing.Failure(outcome, routing, needsSpare ? copyOf(routing.message) : null));
+    void add(Routing routing, NotStored outcome, Origin.Action action) throws ActiveMQException {
+        var needsSpare = routing.isCopy() && routing.message.isLargeMessage() && action == Origin.Action.DEAD_LETTER;
+        routing.root.failures.add(
+                new Routing.Failure(outcome, action, routing, needsSpare ? copyOf(routing.message) : null));
     }
 
     /** Notes that a full address has dropped a message instead of writing it. */
-    void addDropped(Routing routing, NotStored outcome) {
-        var failure = new Routing.Failure(outcome, routing, null);
+    void addDropped(Routing routing, NotStored outcome, Origin.Action action) {
+        var failure = new Routing.Failure(outcome, action, routing, null);
         routing.root.failures.add(failure);
         // The failures of copies have yet to be settled.
         if (!routing.isCopy() && !(routing.outcome() instanceof NotStored)) {
@@ -127,7 +126,7 @@ public final class UnstoredMessages {
     }
 
     private void drop(Routing.Failure failure, @Nullable Transaction tx) {
-        if (failure.routing().origin != Origin.OTHER) {
+        if (failure.routing().origin != Origin.OTHER && failure.action() != Origin.Action.NONE) {
             var outcome = failure.outcome();
             var reason = failure.action() == Origin.Action.DROP ? outcome.reason() : MessageEnd.UNROUTABLE;
             drops.record(reason, outcome.address(), outcome.queue(), failure.routing().message, tx);
@@ -141,7 +140,7 @@ public final class UnstoredMessages {
     void deleteSpares(Routing root) {
         root.failures.replaceAll(failure -> {
             deleteBody(failure.spare());
-            return new Routing.Failure(failure.outcome(), failure.routing(), null);
+            return new Routing.Failure(failure.outcome(), failure.action(), failure.routing(), null);
         });
     }
 

@@ -113,13 +113,22 @@ final class MissingQueueSendTest {
     }
 
     @Test
-    void topicsAndDivertedAddressesGetNoQueue() throws Exception {
-        session.createAddress(SimpleString.of("news"), RoutingType.MULTICAST, false);
-        session.createQueue(QueueConfiguration.of("target").setRoutingType(RoutingType.ANYCAST));
+    void wildcardSubscriptionIsNoSubstituteForTheQueue() throws Exception {
         session.createQueue(
                 QueueConfiguration.of("all-sports").setAddress("sports.#").setRoutingType(RoutingType.MULTICAST));
 
-        for (var address : new String[] {"jms.topic.new", "topics.new", "news", "sports.golf", "diverted"}) {
+        send(session, "sports.golf");
+
+        assertThat(engine.take("sports.golf", 1)).containsExactly("hello");
+        assertThat(engine.server().locateQueue("all-sports").getMessagesAdded()).isOne();
+    }
+
+    @Test
+    void topicsAndDivertedAddressesGetNoQueue() throws Exception {
+        session.createAddress(SimpleString.of("news"), RoutingType.MULTICAST, false);
+        session.createQueue(QueueConfiguration.of("target").setRoutingType(RoutingType.ANYCAST));
+
+        for (var address : new String[] {"jms.topic.new", "topics.new", "news", "diverted"}) {
             send(session, address);
 
             assertThat(session.queueQuery(SimpleString.of(address)).isExists())

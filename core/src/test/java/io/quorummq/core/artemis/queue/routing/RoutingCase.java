@@ -37,10 +37,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.qpid.jms.message.JmsMessageSupport;
@@ -54,11 +56,13 @@ final class RoutingCase {
     private final RoutingClients upstream;
     private final From origin;
     private final TargetState state;
-    private final String source = "source" + NUMBERS.incrementAndGet();
+    private final String source;
     private final String target;
     private Map<String, Long> before = Map.of();
     private boolean isRejected;
     private boolean leavesSource;
+    private final List<Queue> listeners = new ArrayList<>();
+    private long[] heardBefore = {};
 
     enum TargetState {
         READY,
@@ -142,6 +146,8 @@ final class RoutingCase {
         this.upstream = upstream;
         this.origin = origin;
         this.state = state;
+        // A listener's copy of the original would expire too, so that name is not of one word.
+        this.source = (origin.name().startsWith("EXPIRY") ? "expiring." : "source") + NUMBERS.incrementAndGet();
         this.target = (origin == From.FEDERATION ? "federated." : "far") + NUMBERS.incrementAndGet();
     }
 
@@ -150,6 +156,30 @@ final class RoutingCase {
             owner.create(target);
         }
         origin.script.run(this);
+    }
+
+    /** Adds a durable subscription and a queue whose wildcard matches only the target. */
+    void listen() throws Exception {
+        for (var type : RoutingType.values()) {
+            var name = target + "-listener-" + type;
+            owner.create(name, queue -> queue.setAddress(target + ".#").setRoutingType(type));
+            listeners.add(owner.queue(name));
+        }
+    }
+
+    /** Returns how often the listener that has got the message most often has got it. */
+    long heard() {
+        var now = heardSoFar();
+        return IntStream.range(0, now.length)
+                .mapToLong(i -> now[i] - heardBefore[i])
+                .max()
+                .orElse(0);
+    }
+
+    private long[] heardSoFar() {
+        return listeners.stream()
+                .mapToLong(queue -> owner.count(queue.getName().toString()))
+                .toArray();
     }
 
     /** Returns everything that has become of the message so far, in the words of the table. */
@@ -169,6 +199,9 @@ final class RoutingCase {
                 words.addAll(Collections.nCopies((int) Math.abs(count - before.get(word)), word)));
         if (words.isEmpty() && leavesSource && near.queue(source).getMessagesExpired() > 0) {
             return "-expired";
+        }
+        if (words.isEmpty() && heard() > 0) {
+            return "heard";
         }
         return words.isEmpty() ? "LOST" : String.join("+", words);
     }
@@ -209,6 +242,7 @@ final class RoutingCase {
             }
         }
         before = counts();
+        heardBefore = heardSoFar();
         try {
             step.run();
         } catch (JMSException | ActiveMQException | CmqException | CompletionException | IllegalArgumentException e) {
@@ -223,7 +257,9 @@ final class RoutingCase {
         }
         // Bypasses the plugins, so that subscriptions stay as they do after an automatic deletion.
         for (var queue : owner.server().getPostOffice().listQueuesForAddress(SimpleString.of(target))) {
-            queue.deleteQueue(true);
+            if (queue.getAddress().toString().equals(target)) {
+                queue.deleteQueue(true);
+            }
         }
         owner.server().removeAddressInfo(SimpleString.of(target), null, true);
     }

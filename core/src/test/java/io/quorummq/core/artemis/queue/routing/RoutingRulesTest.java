@@ -419,8 +419,11 @@ final class RoutingRulesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void sendToDlaOnNoRouteStoresOneDeadLetter(boolean isDiverted) throws Exception {
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void sendToDlaOnNoRouteStoresOneDeadLetter(boolean isDiverted, boolean hasListener) throws Exception {
+        if (hasListener) {
+            broker.subscribe(other, target + ".#");
+        }
         divertSource(true);
         broker.configure(
                 target,

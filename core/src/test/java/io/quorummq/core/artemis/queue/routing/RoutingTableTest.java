@@ -2,19 +2,28 @@
 package io.quorummq.core.artemis.queue.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.queue.routing.RoutingCase.TargetState;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,8 +41,11 @@ import org.junit.jupiter.api.io.TempDir;
  * A dot marks a case that cannot occur. A missing target cannot be auto-created, and a purging one has
  * {@code purge-on-no-consumers}. The copying divert gets an AMQP message, whose copy is still meant for a queue.
  * A cell has two results where a core client may learn from its flow control that the address is full.
+ *
+ * <p>The same tables hold while listeners are connected. They get a message at most once, and only if it is stored or dropped.
  */
 @Tag("slow")
+@TestMethodOrder(OrderAnnotation.class)
 final class RoutingTableTest {
     private static final String ONE_SHARD = """
             origin             READY      MISSING    DISABLED   FILTERED   PURGING    FULL_DROP  FULL_FAIL  EMPTY_TOPIC
@@ -163,6 +175,9 @@ final class RoutingTableTest {
             </federations>
             <addresses>""";
 
+    /** Durable subscriptions outlast their test. */
+    private static final int AFTER_THE_OTHERS = Order.DEFAULT + 1;
+
     private static ForwardingShards shards;
     private static RoutingClients upstream;
     private static RoutingClients single;
@@ -206,26 +221,86 @@ final class RoutingTableTest {
         return cases(TWO_SHARDS, near, far);
     }
 
+    @TestFactory
+    @Order(AFTER_THE_OTHERS)
+    Stream<DynamicTest> listenersChangeNothingForAMissingOrFilteringQueue() {
+        return withListeners(EnumSet.of(TargetState.MISSING, TargetState.FILTERED));
+    }
+
+    @TestFactory
+    @LongGroup.Shards
+    @Order(AFTER_THE_OTHERS)
+    Stream<DynamicTest> listenersChangeNothingForOtherTargets() {
+        return withListeners(EnumSet.complementOf(EnumSet.of(TargetState.MISSING, TargetState.FILTERED)));
+    }
+
     private static Stream<DynamicTest> cases(String table, RoutingClients from, RoutingClients owner) {
+        return cells(table).map(cell -> dynamicTest(cell.name(), () -> cell.check(from, owner)));
+    }
+
+    /** The listeners of the first shard are also those of another shard for the targets on the second. */
+    private static Stream<DynamicTest> withListeners(Set<TargetState> states) {
+        var listeners = new Listeners();
+        BiFunction<String, RoutingClients, Stream<DynamicTest>> cases = (table, from) -> cells(table)
+                .filter(cell -> states.contains(cell.state()))
+                // The listeners keep the message that a retry begins with, so its address cannot be filled with
+                // another.
+                .filter(cell -> !cell.name().startsWith("ARTEMIS_RETRY to FULL"))
+                .map(cell -> dynamicTest(
+                        cell.name(), () -> cell.checkWithListeners(from, from.equals(single) ? single : far)));
+        var connect = dynamicTest("connect", () -> {
+            shards.answersQueries = true;
+            for (var engine : List.of(single.engine, near.engine)) {
+                listeners.connectJms(engine);
+            }
+            listeners.connectOthers(single.engine);
+        });
+        return Stream.of(
+                        Stream.of(connect),
+                        cases.apply(ONE_SHARD, single),
+                        cases.apply(CHECKED, near),
+                        Stream.of(dynamicTest("stop answering", () -> shards.answersQueries = false)),
+                        cases.apply(TWO_SHARDS, near),
+                        Stream.of(dynamicTest("disconnect", listeners::disconnect)))
+                .flatMap(tests -> tests);
+    }
+
+    private static Stream<Cell> cells(String table) {
         var rows = table.lines().map(line -> line.split(" +", -1)).toList();
         return rows.stream()
                 .skip(1)
                 .flatMap(row -> IntStream.range(1, row.length)
                         .filter(column -> !row[column].equals("."))
-                        .mapToObj(column -> {
-                            var origin = RoutingCase.From.valueOf(row[0]);
-                            var state = RoutingCase.TargetState.valueOf(rows.get(0)[column]);
-                            var name = origin + " to " + state;
-                            return DynamicTest.dynamicTest(name, () -> {
-                                var routing = new RoutingCase(from, owner, upstream, origin, state);
+                        .mapToObj(column -> new Cell(
+                                RoutingCase.From.valueOf(row[0]),
+                                TargetState.valueOf(rows.get(0)[column]),
+                                row[column])));
+    }
 
-                                routing.run();
+    private record Cell(RoutingCase.From origin, TargetState state, String expected) {
+        String name() {
+            return origin + " to " + state;
+        }
 
-                                RoutingClients.soon()
-                                        .untilAsserted(() -> assertThat(routing.result())
-                                                .as(name)
-                                                .matches(row[column]));
-                            });
-                        }));
+        void check(RoutingClients from, RoutingClients owner) throws Exception {
+            run(new RoutingCase(from, owner, upstream, origin, state), expected);
+        }
+
+        /** A message for a topic is not dropped if a listener gets it. */
+        void checkWithListeners(RoutingClients from, RoutingClients owner) throws Exception {
+            var routing = new RoutingCase(from, owner, upstream, origin, state);
+            routing.listen();
+
+            run(routing, expected.replace("-nobody", "heard"));
+
+            var isAccepted = expected.matches("stored|-.*");
+            assertThat(routing.heard()).as("listeners of " + name()).isLessThanOrEqualTo(isAccepted ? 1 : 0);
+        }
+
+        private void run(RoutingCase routing, String result) throws Exception {
+            routing.run();
+            RoutingClients.soon()
+                    .untilAsserted(() -> assertThat(routing.result()).as(name()).matches(result));
+        }
     }
 }

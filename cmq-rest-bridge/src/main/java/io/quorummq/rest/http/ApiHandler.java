@@ -8,7 +8,6 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.api.RestApi;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.CmqEndPoint;
-import io.quorummq.rest.transport.ResponseMemory;
 import io.quorummq.rest.transport.RestSettings;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -51,7 +50,6 @@ final class ApiHandler extends Handler.Abstract {
     private final JsonResponseCodec answers;
     private final RequestBody.BodyLimits bounds;
     private final long millisPerMegabyte;
-    private final ResponseMemory responseMemory;
     private final Scheduler scheduler;
 
     ApiHandler(
@@ -60,7 +58,6 @@ final class ApiHandler extends Handler.Abstract {
             RequestRouter requests,
             JsonResponseCodec answers,
             RestSettings settings,
-            ResponseMemory responseMemory,
             Scheduler scheduler) {
         this.cmq = cmq;
         this.rest = rest;
@@ -68,7 +65,6 @@ final class ApiHandler extends Handler.Abstract {
         this.answers = answers;
         this.bounds = new RequestBody.BodyLimits(settings);
         this.millisPerMegabyte = settings.requestTimeout().toMillis();
-        this.responseMemory = responseMemory;
         this.scheduler = scheduler;
     }
 
@@ -187,7 +183,7 @@ final class ApiHandler extends Handler.Abstract {
     }
 
     private Response timed(Request request, Response response) {
-        return new TimedResponse(request, response, responseMemory, scheduler, millisPerMegabyte);
+        return new TimedResponse(request, response, scheduler, millisPerMegabyte);
     }
 
     private void serveCmq(Request request, byte[] body, Response response, Callback callback) {

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.core.credential.CommandKey;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.memory.SocketMemory;
 import io.quorummq.core.tls.TlsReloader;
 import io.quorummq.rest.api.Administration;
 import io.quorummq.rest.api.RestApi;
@@ -15,7 +19,6 @@ import io.quorummq.rest.transport.EndpointException;
 import io.quorummq.rest.transport.HeaderMemory;
 import io.quorummq.rest.transport.HttpsTls;
 import io.quorummq.rest.transport.ListenEndpoint;
-import io.quorummq.rest.transport.ResponseMemory;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -56,6 +59,7 @@ public final class CmqHttpServer implements AutoCloseable {
     private final Server server;
     private final Supplier<TcpConnectionFactory> tcp;
     private final HeaderMemory headerMemory;
+    private final SocketMemory responses;
     private final Optional<HttpsTls> tls;
     private final RouteResolver routes;
     private final RestApi rest;
@@ -76,8 +80,9 @@ public final class CmqHttpServer implements AutoCloseable {
                 + 2 * (settings.endpoints().size() + (settings.tcpPort().isPresent() ? 1 : 0))));
         var logins = new TcpAuthenticator(credentials, clock);
         this.headerMemory = new HeaderMemory(settings);
-        var responseMemory = new ResponseMemory(settings.maxResponseMemoryBytes(), System::nanoTime);
-        var bounds = new TcpConnection.TcpLimits(settings, responseMemory);
+        this.responses =
+                new SocketMemory("max-response-memory-bytes", settings.maxResponseMemoryBytes(), System::nanoTime);
+        var bounds = new TcpConnection.TcpLimits(settings);
         this.tcp = () -> new TcpConnectionFactory(requests, logins, bounds);
         var answers = new JsonResponseCodec(settings.gatewayErrors());
         var authentication = new RequestAuthenticator(credentials, clock, settings.timestampWindow());
@@ -85,8 +90,8 @@ public final class CmqHttpServer implements AutoCloseable {
         var cmq = new CmqRequestHandler(
                 requests, authentication, answers, routes, new V3RequestHandler(requests, credentials, clock));
         this.rest = new RestApi(settings, requests, credentials, clock, new SecureRandom());
-        server.setHandler(new ApiHandler(
-                cmq, new RestDispatcher(rest), requests, answers, settings, responseMemory, server.getScheduler()));
+        server.setHandler(
+                new ApiHandler(cmq, new RestDispatcher(rest), requests, answers, settings, server.getScheduler()));
         server.setErrorHandler(new HttpErrorHandler(rest));
     }
 
@@ -122,8 +127,8 @@ public final class CmqHttpServer implements AutoCloseable {
     }
 
     private void listen(ListenEndpoint endpoint, ConnectionFactory... protocols) {
-        var connector =
-                new CmqConnector(server, endpoint, settings.requestTimeout().toMillis(), headerMemory, protocols);
+        var connector = new CmqConnector(
+                server, endpoint, settings.requestTimeout().toMillis(), headerMemory, responses, protocols);
         connector.setIdleTimeout(settings.idleTimeout().toMillis());
         connector.setAcceptQueueSize(ACCEPT_QUEUE);
         connectors.add(connector);
@@ -137,6 +142,16 @@ public final class CmqHttpServer implements AutoCloseable {
                 .limit(settings.endpoints().size())
                 .map(connector -> connector.endpoint().uri(connector.getLocalPort()))
                 .toList();
+    }
+
+    /** Publishes the memory of unread responses, and the connections that were closed for it. */
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("quorummq.cmq.unsent.bytes", responses::bytes)
+                .description("CMQ and REST responses that their clients have not yet read")
+                .register(registry);
+        FunctionCounter.builder("quorummq.cmq.dropped.connections", responses, SocketMemory::closures)
+                .description("CMQ and REST connections that were closed because unread responses exceeded their limit")
+                .register(registry);
     }
 
     /** Returns the reloader of the key store, if there is an HTTPS endpoint. */

@@ -2,7 +2,6 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.rest.transport.CmqEndPoint;
-import io.quorummq.rest.transport.ResponseMemory;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,14 +14,11 @@ import org.eclipse.jetty.util.thread.Scheduler;
 final class TimedResponse extends Response.Wrapper {
     private static final int SMALL_BYTES = 1 << 16;
 
-    private final ResponseMemory memory;
     private final Scheduler scheduler;
     private final long millisPerMegabyte;
 
-    TimedResponse(
-            Request request, Response response, ResponseMemory memory, Scheduler scheduler, long millisPerMegabyte) {
+    TimedResponse(Request request, Response response, Scheduler scheduler, long millisPerMegabyte) {
         super(request, response);
-        this.memory = memory;
         this.scheduler = scheduler;
         this.millisPerMegabyte = millisPerMegabyte;
     }
@@ -31,7 +27,7 @@ final class TimedResponse extends Response.Wrapper {
     public void write(boolean last, ByteBuffer content, Callback callback) {
         var endPoint = CmqEndPoint.of(
                 getRequest().getConnectionMetaData().getConnection().getEndPoint());
-        var counted = Callback.from(memory.add(endPoint, content.remaining()), callback);
+        var counted = Callback.from(endPoint.addResponse(content.remaining(), true), callback);
         if (content.remaining() <= SMALL_BYTES) {
             super.write(last, content, counted);
             return;

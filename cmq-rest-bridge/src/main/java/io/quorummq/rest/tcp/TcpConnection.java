@@ -6,7 +6,6 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.rest.request.InFlightRequests;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.CmqEndPoint;
-import io.quorummq.rest.transport.ResponseMemory;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,18 +63,17 @@ public final class TcpConnection extends AbstractConnection implements Connectio
      *
      * @param heldBytes reading from a connection is paused while its outstanding requests and unread responses take
      *     this many bytes
-     * @param free the remaining memory for the frames of all connections
+     * @param free the remaining memory for the requests of all connections
      */
-    public record TcpLimits(int frameBytes, long heldBytes, AtomicLong free, ResponseMemory responses) {
+    public record TcpLimits(int frameBytes, long heldBytes, AtomicLong free) {
         private static final int AROUND_BODIES_BYTES = 64 << 10;
         private static final int CONNECTIONS_TO_FILL = 8;
 
-        public TcpLimits(RestSettings settings, ResponseMemory responses) {
+        public TcpLimits(RestSettings settings) {
             this(
                     settings.maxRequestBytes() + AROUND_BODIES_BYTES,
                     Math.min(HELD_BYTES_MAX, settings.maxBodyMemoryBytes() / CONNECTIONS_TO_FILL),
-                    new AtomicLong(settings.maxBodyMemoryBytes()),
-                    responses);
+                    new AtomicLong(settings.maxBodyMemoryBytes()));
         }
     }
 
@@ -236,22 +234,16 @@ public final class TcpConnection extends AbstractConnection implements Connectio
 
     private void send(byte[] message, Runnable whenGone) {
         var length = HEAD_BYTES + message.length;
-        // A small receive request can produce a megabyte of response. When memory runs out, close the connections that
-        // are behind with reading.
-        var isShort = bounds.free.addAndGet(-length) < 0;
-        if (held.getAndAdd(length) > HELD_BYTES_MAX && isShort) {
-            close();
-        }
+        held.addAndGet(length);
         var bytes = ByteBuffer.allocate(length)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putShort((short) 0)
                 .putInt(length)
                 .put(message)
                 .flip();
-        var written = bounds.responses.add(endPoint, length);
+        var written = endPoint.addResponse(length, outgoing.isEmpty());
         outgoing.add(new OutgoingFrame(bytes, () -> {
             written.run();
-            bounds.free.addAndGet(length);
             release(length);
             whenGone.run();
         }));

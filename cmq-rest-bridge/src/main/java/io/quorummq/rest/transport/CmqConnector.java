@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.transport;
 
+import io.quorummq.core.memory.SocketMemory;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import org.eclipse.jetty.io.ManagedSelector;
@@ -16,6 +17,7 @@ public final class CmqConnector extends ServerConnector {
     private final ListenEndpoint endpoint;
     private final long headMillisMax;
     private final HeaderMemory headerMemory;
+    private final SocketMemory responses;
 
     /**
      * Creates a connector.
@@ -27,11 +29,13 @@ public final class CmqConnector extends ServerConnector {
             ListenEndpoint endpoint,
             long headMillisMax,
             HeaderMemory headerMemory,
+            SocketMemory responses,
             ConnectionFactory... protocols) {
         super(server, 1, 1, protocols);
         this.endpoint = endpoint;
         this.headMillisMax = headMillisMax;
         this.headerMemory = headerMemory;
+        this.responses = responses;
         setHost(endpoint.host());
         setPort(endpoint.port());
     }
@@ -42,8 +46,8 @@ public final class CmqConnector extends ServerConnector {
 
     @Override
     protected SocketChannelEndPoint newEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key) {
-        var endPoint =
-                new CmqEndPoint(channel, selector, key, getScheduler(), getExecutor(), headMillisMax, headerMemory);
+        var endPoint = new CmqEndPoint(
+                channel, selector, key, getScheduler(), getExecutor(), headMillisMax, headerMemory, responses);
         endPoint.setIdleTimeout(getIdleTimeout());
         return endPoint;
     }

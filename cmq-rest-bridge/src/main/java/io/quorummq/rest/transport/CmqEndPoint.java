@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.transport;
 
+import io.quorummq.core.memory.SocketMemory;
 import io.quorummq.rest.request.ClientConnection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,9 +28,13 @@ import org.jspecify.annotations.Nullable;
 public final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnection {
     private static final int READ_AHEAD_BYTES = 1024;
 
+    /** Smaller responses are included in the fixed cost of a connection. */
+    private static final int COUNTED_BYTES_MIN = 4096;
+
     private final Executor executor;
     private final long headMillisMax;
     private final HeaderMemory headerMemory;
+    private final SocketMemory.Account unsent;
     private boolean isHttp = true;
     private long headerBytes;
     private long reservedHeaderBytes;
@@ -47,11 +52,14 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
             Scheduler scheduler,
             Executor executor,
             long headMillisMax,
-            HeaderMemory headerMemory) {
+            HeaderMemory headerMemory,
+            SocketMemory responses) {
         super(channel, selector, key, scheduler);
         this.executor = executor;
         this.headMillisMax = headMillisMax;
         this.headerMemory = headerMemory;
+        this.unsent = responses.open(
+                this::remoteAddress, () -> close(new IOException("unread responses exceed their memory limit")));
     }
 
     /** Returns the socket endpoint of a connection, unwrapping the TLS layer if there is one. */
@@ -61,6 +69,17 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
             inner = wrapper.unwrap();
         }
         return (CmqEndPoint) inner;
+    }
+
+    /**
+     * Counts a response that is about to be written, which may close other connections. The messages in their responses are
+     * redelivered when their leases expire.
+     *
+     * @param isAlone whether no other response waits for this connection
+     * @return the task to run when the write has ended, successfully or not
+     */
+    public Runnable addResponse(int bytes, boolean isAlone) {
+        return isAlone && bytes < COUNTED_BYTES_MIN ? () -> {} : unsent.addWrite(bytes);
     }
 
     /** Records that the request line and headers of a request have been received. */

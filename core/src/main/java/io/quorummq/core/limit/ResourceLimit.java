@@ -20,6 +20,9 @@ public enum ResourceLimit {
     CONNECTION_TRANSACTIONS("connection-transactions-max", "open transactions on this connection"),
     TRANSACTION_BYTES("transaction-bytes-max", "bytes of memory for one transaction"),
     BROKER_TRANSACTION_BYTES("broker-transaction-bytes-max", "bytes of memory for all open transactions"),
+    UNSENT_BYTES("unsent-bytes-max", "bytes of memory for data that clients have not read"),
+    STALLED_BACKLOG_BYTES(
+            "stalled-backlog-bytes-max", "bytes in the non-durable queues of a client that does not read"),
     NAME_LENGTH("name-length-max", "characters in a name"),
     NAME_WORDS("name-words-max", "words in an address"),
     NAME_WILDCARDS("name-wildcards-max", "wildcards for any number of words in an address"),

@@ -51,6 +51,8 @@ public record ResourceLimits(Map<ResourceLimit, Long> values) {
                 budget.count(Share.OPEN_TRANSACTIONS, TRANSACTION_BYTES));
         var transactionBytes = read.one(ResourceLimit.BROKER_TRANSACTION_BYTES, budget.bytes(Share.OPEN_TRANSACTIONS));
         read.one(ResourceLimit.TRANSACTION_BYTES, transactionBytes / 4 * 3);
+        read.one(ResourceLimit.UNSENT_BYTES, budget.bytes(Share.UNSENT_DATA));
+        read.one(ResourceLimit.STALLED_BACKLOG_BYTES, 256 << 20);
         // A subscription's queue is named after a client id and a topic, which may have 1,000 characters.
         read.one(ResourceLimit.NAME_LENGTH, 2_048);
         read.one(ResourceLimit.NAME_WORDS, 256);

@@ -37,6 +37,8 @@ public record MemoryBudget(long heapBytes, long nodeHeapBytes) {
         REQUEST_BODIES(4),
         /** Responses to CMQ requests that their clients have not yet read. */
         RESPONSES(4),
+        /** Deliveries that the sockets of clients have not yet accepted, or relayed data that waits for its receivers. */
+        UNSENT_DATA(10),
         /** The IDs used for duplicate detection. */
         DUPLICATE_IDS(4),
 

@@ -62,6 +62,7 @@ final class CmqService implements NodeService {
                 registry);
         server = new CmqHttpServer(settings, requests, metadata.credentials(), node.wall());
         endpoints = new CmqEndpointDirectory(node.address(), first::otherAddresses, node.peers());
+        server.bindTo(registry);
         server.routeTo(endpoints);
         server.accept(CommandKey.readOrCreate(new DurableFile(node.home().commandKey()), node.random()));
         server.administer(new RestAdministration(

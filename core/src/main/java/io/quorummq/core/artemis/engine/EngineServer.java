@@ -566,7 +566,8 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         var conversions = new DeliveryMemory(
                 ConversionMemory.ofThisProcess(),
                 new ConversionSizeLimit(context.budget())::canAccept,
-                connection.getTransportConnection());
+                connection.getTransportConnection(),
+                admission().limits().stalled().outputOf(connection));
         return new ConvertingCallback(
                 callback, unconvertible, requestIds, attempts, returning::suspend, conversions, duplicates);
     }

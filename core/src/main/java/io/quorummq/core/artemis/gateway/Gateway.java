@@ -203,7 +203,7 @@ public final class Gateway implements AutoCloseable {
     public long droppedConnections() {
         var relay = relayPort;
         return router.held().dropped()
-                + router.buffers().dropped()
+                + router.buffers().closures()
                 + (relay == null ? 0 : relay.unauthenticated().dropped());
     }
 

@@ -43,7 +43,7 @@ record GatewayLimits(int heldMax, long bufferedBytesMax, Duration readPauseMax) 
         var budget = settings.budget();
         return new GatewayLimits(
                 (int) Math.min(HELD_MAX, budget.count(MemoryBudget.Share.CONNECTIONS, HELD_BYTES)),
-                budget.bytes(MemoryBudget.Share.UNPAGED_MESSAGES),
+                budget.bytes(MemoryBudget.Share.UNSENT_DATA),
                 settings.readCoalescing());
     }
 

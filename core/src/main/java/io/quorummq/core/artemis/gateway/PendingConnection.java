@@ -11,6 +11,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.gateway.login.PresentedLogin;
 import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.core.memory.SocketMemory;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
@@ -27,14 +28,14 @@ import org.slf4j.LoggerFactory;
  * A connection that has not yet reached an engine. It keeps the client's first bytes and follows the route until it is
  * passed to the local engine, relayed or closed. Its state is confined to the channel's event loop.
  */
-final class PendingConnection extends ChannelInboundHandlerAdapter implements RelayBuffers.Holder {
+final class PendingConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(PendingConnection.class);
 
     /** Reading continues up to this amount, because NIO notices a disconnect only while it reads. */
     private static final int EARLY_BYTES_PAUSE = 2048;
 
     /**
-     * Data beyond this amount counts toward the {@link RelayBuffers}. Epoll reads everything that a client sent before it
+     * Data beyond this amount counts toward the gateway's {@link SocketMemory}. Epoll reads everything that a client sent before it
      * disconnected, even while reading is paused.
      */
     private static final int UNCOUNTED_BYTES_MAX = 32 << 10;
@@ -68,6 +69,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     private final @Nullable String securityDomain;
     private final Network network;
     private final Router router;
+    private final SocketMemory.Account unsent;
     private final Origin origin;
     private final ByteBuf earlyBytes = Unpooled.buffer(0);
     private volatile @Nullable ClientIdentity client;
@@ -94,6 +96,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         this.securityDomain = acceptor.securityDomain();
         this.network = network;
         this.router = router;
+        this.unsent = router.buffers().open(this::clientAddress, this::abort);
         this.shard = shard;
         this.origin = origin.apply(this);
     }
@@ -253,7 +256,8 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         earlyBytes.writeBytes(bytes);
         bytes.release();
         if (!isSettled && earlyBytes.readableBytes() > UNCOUNTED_BYTES_MAX) {
-            router.buffers().add(this, count);
+            unsent.startWaiting();
+            unsent.add(count);
         }
         if (earlyBytes.readableBytes() >= EARLY_BYTES_PAUSE) {
             channel.config().setAutoRead(false);
@@ -278,8 +282,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     }
 
     /** Closes the connection. May be called from any thread. */
-    @Override
-    public void abort() {
+    void abort() {
         Network.execute(channel, this::close);
     }
 
@@ -313,7 +316,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
     private void stopWaiting() {
         isSettled = true;
         router.held().remove(this);
-        router.buffers().remove(this, Long.MAX_VALUE);
+        unsent.close();
     }
 
     ShardRouter shard() {
@@ -334,8 +337,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter implements Re
         hasSpoken = true;
     }
 
-    @Override
-    public String clientAddress() {
+    String clientAddress() {
         var identity = client;
         return identity == null ? String.valueOf(ProxyProtocolUtil.getRemoteAddress(channel)) : identity.address();
     }

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.quorummq.core.memory.SocketMemory;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Copies bytes between a client and the leader. One side is read only while the other side's socket accepts everything,
  * so TCP slows down the sender. Both channels use the same event loop, to which all state is confined.
  */
-final class RelayPipe implements RelayBuffers.Holder {
+final class RelayPipe {
     private static final Logger LOG = LoggerFactory.getLogger(RelayPipe.class);
 
     /** Data is flushed when a series of reads ends, or when this much has been read. */
@@ -34,6 +35,7 @@ final class RelayPipe implements RelayBuffers.Holder {
     private final Route.Relay route;
     private final String clientAddress;
     private final Router router;
+    private final SocketMemory.Account unsent;
     private final ShardRouter shard;
     private final RelayReadPacer pacer;
     private final RelayChunks.Decoder chunks = new RelayChunks.Decoder();
@@ -48,6 +50,7 @@ final class RelayPipe implements RelayBuffers.Holder {
         this.clientAddress = clientAddress;
         this.router = router;
         this.shard = shard;
+        unsent = router.buffers().open(() -> clientAddress, this::abort);
         pacer = new RelayReadPacer(
                 router.limits().readPauseMax(), router.nanoTicker().getAsLong());
         upstream = new Direction(client, leader);
@@ -96,14 +99,8 @@ final class RelayPipe implements RelayBuffers.Holder {
         return client.isOpen() && leader.isOpen();
     }
 
-    @Override
-    public String clientAddress() {
-        return clientAddress;
-    }
-
     /** Closes both sides at once and discards unsent data. May be called from any thread. */
-    @Override
-    public void abort() {
+    void abort() {
         Network.abort(client);
         Network.abort(leader);
     }
@@ -202,9 +199,9 @@ final class RelayPipe implements RelayBuffers.Holder {
         private void pauseUntil(ChannelFuture written, int bytes) {
             stalledFlushes++;
             updateReading();
-            router.buffers().add(RelayPipe.this, bytes);
+            var whenWritten = unsent.addWrite(bytes);
             var unused = written.addListener(done -> {
-                router.buffers().remove(RelayPipe.this, bytes);
+                whenWritten.run();
                 stalledFlushes--;
                 updateReading();
             });

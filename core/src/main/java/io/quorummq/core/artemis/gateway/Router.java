@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
+import io.quorummq.core.memory.SocketMemory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ final class Router {
     private final WaitingConnections<LoginReader> idle;
     private final WaitingConnections<LoginReader> overdue;
     private final AtomicInteger anonymousTurns = new AtomicInteger();
-    private final RelayBuffers buffers;
+    private final SocketMemory buffers;
     private final List<ShardRouter> shards = IntStream.range(0, LoginRouting.SHARDS_MAX)
             .mapToObj(number -> new ShardRouter(number, this::dispatchHeld))
             .toList();
@@ -29,7 +30,7 @@ final class Router {
         this.limits = limits;
         this.nanoTicker = nanoTicker;
         var log = new ThrottledLog(nanoTicker);
-        this.buffers = new RelayBuffers(limits.bufferedBytesMax(), log);
+        this.buffers = new SocketMemory("a tenth of the heap for relayed data", limits.bufferedBytesMax(), nanoTicker);
         // These connections are also held, which limits their number.
         this.awaitingLogin = new WaitingConnections<>(
                 Integer.MAX_VALUE,
@@ -149,7 +150,7 @@ final class Router {
         overdue.closeExpired(max);
     }
 
-    RelayBuffers buffers() {
+    SocketMemory buffers() {
         return buffers;
     }
 

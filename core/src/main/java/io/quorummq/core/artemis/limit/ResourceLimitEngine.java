@@ -33,6 +33,7 @@ public final class ResourceLimitEngine implements EnginePart {
     private final TextLimits texts;
     private final UnauthenticatedConnections unauthenticated;
     private final TransactionLimiter transactions;
+    private final StalledConnections stalled;
     private final Map<Object, ConnectionUsage> connections = new ConcurrentHashMap<>();
 
     public ResourceLimitEngine(
@@ -49,11 +50,12 @@ public final class ResourceLimitEngine implements EnginePart {
         this.texts = new TextLimits(server, limits, rejections);
         this.unauthenticated = new UnauthenticatedConnections(server, limits, rejections, counts, clock);
         this.transactions = new TransactionLimiter(server, limits, counts);
+        this.stalled = new StalledConnections(server, limits, rejections);
     }
 
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(queues, transactions);
+        return List.of(stalled, queues, transactions);
     }
 
     /**
@@ -72,6 +74,7 @@ public final class ResourceLimitEngine implements EnginePart {
     public void start() {
         BackgroundTasks.every(
                 server.getScheduledPool(), UnauthenticatedConnections.CHECK_INTERVAL, unauthenticated::check);
+        stalled.start();
     }
 
     public QueueLimit queues() {
@@ -84,6 +87,10 @@ public final class ResourceLimitEngine implements EnginePart {
 
     public TransactionLimiter transactions() {
         return transactions;
+    }
+
+    public StalledConnections stalled() {
+        return stalled;
     }
 
     /** Returns the resource usage of a connection. */
@@ -129,8 +136,12 @@ public final class ResourceLimitEngine implements EnginePart {
     /** Returns the current usage of every limit. */
     public List<LimitUsage> usage() {
         return Arrays.stream(ResourceLimit.values())
-                .map(limit -> new LimitUsage(limit, used(limit), limits.max(limit), rejections.count(limit)))
+                .map(limit -> new LimitUsage(limit, used(limit), limits.max(limit), enforced(limit)))
                 .toList();
+    }
+
+    private long enforced(ResourceLimit limit) {
+        return limit == ResourceLimit.UNSENT_BYTES ? stalled.memory().closures() : rejections.count(limit);
     }
 
     private long used(ResourceLimit limit) {
@@ -140,6 +151,8 @@ public final class ResourceLimitEngine implements EnginePart {
             case UNAUTHENTICATED_CONNECTIONS -> unauthenticated.size();
             case TRANSACTION_BYTES -> transactions.largestBytes();
             case BROKER_TRANSACTION_BYTES -> transactions.bytes();
+            case UNSENT_BYTES -> stalled.memory().bytes();
+            case STALLED_BACKLOG_BYTES -> stalled.largestBacklogBytes();
             case CONNECTIONS, SESSIONS, LINKS, TRANSACTIONS -> counts.get(limit);
             case CONNECTION_QUEUES, CONNECTION_SESSIONS, CONNECTION_LINKS, CONNECTION_TRANSACTIONS ->
                 connections.values().stream()

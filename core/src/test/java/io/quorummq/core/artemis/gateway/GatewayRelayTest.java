@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.engine.GatewayCluster;
 import io.quorummq.core.artemis.engine.RelayWire;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.memory.SocketMemory;
 import io.quorummq.testing.TestSeed;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -169,7 +170,7 @@ final class GatewayRelayTest {
     }
 
     @Test
-    void longestStalledConnectionIsClosedWhenTheBuffersAreFull() throws Exception {
+    void stalledConnectionIsClosedWhenTheBuffersAreFull() throws Exception {
         var gateway = cluster.gateway(new MemoryBudget(600_000), "");
         gateway.openRelayPort(new RelaySettings("n3", cluster.id(), HOST, 0, null));
         gateway.route(Route.relay(HOST, leader.getLocalPort()));
@@ -180,6 +181,7 @@ final class GatewayRelayTest {
                 var toSecond = accept(second)) {
             var firstWrite = writeAndClose(toFirst, bytes);
             await().during(Duration.ofMillis(300)).until(() -> gateway.bufferedBytes() > 0);
+            cluster.advance(SocketMemory.STALL_MIN);
 
             var secondWrite = writeAndClose(toSecond, bytes);
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.message.convert.StoredBody;
+import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Futures;
@@ -153,7 +154,8 @@ final class ProxyFeed {
 
     /** While the memory is used up, a consumer gets one message at a time. */
     private void grant(RemoteConsumer target, boolean isExact) {
-        isStalled = isStalled && !client.connection().getTransportConnection().isWritable(whenWritable);
+        var output = ConnectionOutput.of(client.connection().getTransportConnection());
+        isStalled = isStalled && output != null && !output.admits(target, 0, whenWritable);
         var wanted = isStalled
                 ? ClientCredit.NONE
                 : target.credit().minus(waiting.size(), waitingBytes, memory.isFull() ? ONE_MESSAGE : WINDOW);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.message.output.CoreCredit;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
@@ -52,6 +53,10 @@ public final class ConvertingCallback implements SessionCallback {
         this.form = session instanceof AMQPSessionCallback
                 ? new AmqpDeliveryConverter()
                 : new OpenWireDeliveryConverter(new CoreDeliveryConverter(ids), ids);
+        var output = conversions.output();
+        if (output != null && session instanceof DeferredWriter writer) {
+            output.followWritesOf(writer::afterWrites);
+        }
     }
 
     @Override
@@ -61,18 +66,28 @@ public final class ConvertingCallback implements SessionCallback {
         }
         var stored = ref.getMessage();
         if (deliveryCount == 0 && !consumer.isBrowseOnly() && BrowserEndMarkers.isMarker(stored)) {
-            DeliveryPermit.of(consumer).afterHeldDeliveries(() -> {
-                if (!consumer.isClosed()) {
-                    deliver(ref, stored, consumer, 0);
-                }
-            });
+            deliverMarker(ref, consumer);
             return 0;
         }
         return deliver(ref, stored, consumer, attempts.shownCount(ref, consumer, deliveryCount));
     }
 
+    /** Tells a client that its queue is empty, once the messages that were held back have been offered again. */
+    private void deliverMarker(MessageReference marker, ServerConsumer consumer) {
+        Runnable retry = () -> {
+            consumer.promptDelivery();
+            consumer.getQueue().getExecutor().execute(() -> deliverMarker(marker, consumer));
+        };
+        DeliveryPermit.of(consumer).afterHeldDeliveries(() -> {
+            if (!consumer.isClosed() && !DeliveryMemory.retryIfDenied(consumer, conversions.transport(), retry)) {
+                deliver(marker, marker.getMessage(), consumer, 0);
+            }
+        });
+    }
+
     private int deliver(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
-        return conversions.deliver(consumer, stored, session, () -> send(ref, stored, consumer, deliveryCount));
+        return CoreCredit.charged(
+                consumer, conversions.deliver(consumer, stored, () -> send(ref, stored, consumer, deliveryCount)));
     }
 
     private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
@@ -112,11 +127,25 @@ public final class ConvertingCallback implements SessionCallback {
         // This path is used only for core messages to core consumers.
         var stored = (ICoreMessage) ref.getMessage();
         var head = CoreMessageCopier.withoutFalseMarks(stored, CoreMessageCopier::head);
-        return session.sendLargeMessage(
+        var size = session.sendLargeMessage(
                 convertedReference(ref, stored, DeliveryModes.head(head)),
                 consumer,
                 bodySize,
                 attempts.shownCount(ref, consumer, deliveryCount));
+        return onChunk(consumer, size, true);
+    }
+
+    @Override
+    public int sendLargeMessageContinuation(
+            ServerConsumer consumer, byte[] body, boolean continues, boolean requiresResponse) {
+        return onChunk(
+                consumer, session.sendLargeMessageContinuation(consumer, body, continues, requiresResponse), continues);
+    }
+
+    private int onChunk(ServerConsumer consumer, int size, boolean continues) {
+        var charged = CoreCredit.charged(consumer, size);
+        conversions.onChunk(consumer, size, continues);
+        return charged;
     }
 
     @Override
@@ -136,12 +165,6 @@ public final class ConvertingCallback implements SessionCallback {
     // The remaining methods delegate to the wrapped callback.
 
     @Override
-    public int sendLargeMessageContinuation(
-            ServerConsumer consumer, byte[] body, boolean continues, boolean requiresResponse) {
-        return session.sendLargeMessageContinuation(consumer, body, continues, requiresResponse);
-    }
-
-    @Override
     public boolean supportsDirectDelivery() {
         return session.supportsDirectDelivery();
     }
@@ -157,9 +180,10 @@ public final class ConvertingCallback implements SessionCallback {
         if (session instanceof CoreSessionCallback) {
             WholeBodies.prepare(consumer, ref.getMessage());
         }
-        return session.hasCredits(consumer, ref)
+        return conversions.admitsOutput(consumer, ref)
+                && session.hasCredits(consumer, ref)
                 && DeliveryPermit.of(consumer).admits(ref)
-                && conversions.admits(consumer, ref);
+                && conversions.admitsConversion(consumer, ref);
     }
 
     @Override
@@ -188,6 +212,7 @@ public final class ConvertingCallback implements SessionCallback {
      */
     @Override
     public void disconnect(ServerConsumer consumer, String errorMessage) {
+        CoreCredit.restore(consumer);
         if (!(session instanceof CoreSessionCallback) || !kept.test(consumer)) {
             session.disconnect(consumer, errorMessage);
         }

@@ -1,34 +1,82 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.message.output.ConnectionOutput;
+import io.quorummq.core.artemis.message.output.CoreCredit;
 import io.quorummq.core.memory.ConversionMemory;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.IntSupplier;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
-import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.spi.core.remoting.Connection;
+import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves memory for the conversions of one session. A consumer has no credit for a large message until the memory is granted,
- * so no thread waits and the message stays available to other consumers.
+ * Decides whether there is memory for the deliveries of one session: for their bytes on the way to the socket, and for the
+ * conversion of a large message. Until there is, a consumer has no credit, so no thread waits and the message stays available
+ * to other consumers.
  *
  * @param isDeliverable whether a message is within the size limit for a consumer
+ * @param output null if the connection has no socket
  */
 public record DeliveryMemory(
-        ConversionMemory memory, BiPredicate<ServerConsumer, MessageReference> isDeliverable, Connection transport) {
+        ConversionMemory memory,
+        BiPredicate<ServerConsumer, MessageReference> isDeliverable,
+        Connection transport,
+        @Nullable ConnectionOutput output) {
+    /** The attachment with the size of the message that was last denied to a consumer. */
+    private static final String DENIED = "quorummq-denied-bytes";
+
+    /** Returns whether the connection can take the message now. If not, the consumer is prompted later. */
+    boolean admitsOutput(ServerConsumer consumer, MessageReference ref) {
+        var bytes = queuedBytes(ref.getMessage());
+        if (output == null || !(consumer instanceof ReadyListener prompt) || output.admits(consumer, bytes, prompt)) {
+            return true;
+        }
+        consumer.addAttachment(DENIED, bytes);
+        return false;
+    }
+
+    /** Estimates the bytes that a delivery queues. A large body is either streamed, or has reserved memory of its own. */
+    private static long queuedBytes(Message stored) {
+        return Math.min(ConnectionOutput.WINDOW_BYTES_MAX, StoredBody.unreadBytes(stored)) + stored.getEncodeSize();
+    }
+
+    /**
+     * Returns whether the consumer was denied a message since the last call, so that its queue must not be reported as empty.
+     * In that case, the task runs when another round of deliveries is worthwhile.
+     */
+    public static boolean retryIfDenied(ServerConsumer consumer, Connection transport, Runnable retry) {
+        var output = ConnectionOutput.of(transport);
+        if (output == null || !(consumer.getAttachment(DENIED) instanceof Long bytes)) {
+            return false;
+        }
+        consumer.addAttachment(DENIED, false);
+        var isDone = new AtomicBoolean();
+        ReadyListener once = () -> {
+            if (!isDone.getAndSet(true)) {
+                retry.run();
+            }
+        };
+        if (output.admits(consumer, bytes, once)) {
+            once.readyForWriting();
+        }
+        return true;
+    }
+
     /** Returns whether the message can be converted now. If not, the consumer is prompted later. */
-    boolean admits(ServerConsumer consumer, MessageReference ref) {
+    boolean admitsConversion(ServerConsumer consumer, MessageReference ref) {
         var bytes = ConversionCost.of(ref, consumer).memoryBytes();
-        if (bytes == 0 || !(transport instanceof NettyConnection netty) || !wants(consumer, ref)) {
+        if (bytes == 0 || output == null || !wants(consumer, ref)) {
             return true;
         }
         return DeliveryReservation.of(consumer)
                 .filter(earlier -> !earlier.withdrawIfBelow(bytes))
-                .orElseGet(() -> DeliveryReservation.request(memory, bytes, consumer, netty.getChannel()))
+                .orElseGet(() -> DeliveryReservation.request(memory, bytes, consumer, output))
                 .isUsable();
     }
 
@@ -38,12 +86,15 @@ public record DeliveryMemory(
     }
 
     /** Runs the delivery of an admitted message, and keeps its memory until the connection has sent it. */
-    int deliver(ServerConsumer consumer, Message stored, SessionCallback session, IntSupplier delivery) {
+    int deliver(ServerConsumer consumer, Message stored, IntSupplier delivery) {
         var reservation = ConversionCost.isLarge(stored)
                 ? DeliveryReservation.of(consumer).filter(DeliveryReservation::use)
                 : Optional.<DeliveryReservation>empty();
         if (reservation.isEmpty()) {
-            return delivery.getAsInt();
+            var reported = delivery.getAsInt();
+            // AMQP and MQTT count messages.
+            onQueued(reported == 1 ? queuedBytes(stored) : reported);
+            return reported;
         }
         // Only core and STOMP report the size of a delivery. For the others, core text can grow by half.
         var unsentBytes = StoredBody.unreadBytes(stored) * 3 / 2;
@@ -53,7 +104,22 @@ public record DeliveryMemory(
             unsentBytes = format == WireFormat.CORE || format == WireFormat.STOMP ? reported : unsentBytes;
             return reported;
         } finally {
-            reservation.get().releaseWhenSent(session, unsentBytes);
+            reservation.get().releaseWhenSent(unsentBytes);
+            onQueued(ConnectionOutput.WINDOW_BYTES_MAX);
+        }
+    }
+
+    /** Counts a chunk of a large message for a core consumer, and pauses the stream if the connection can take no more. */
+    void onChunk(ServerConsumer consumer, int bytes, boolean continues) {
+        onQueued(bytes);
+        if (output != null && continues) {
+            CoreCredit.pauseUnlessAdmitted(consumer, output);
+        }
+    }
+
+    private void onQueued(long bytes) {
+        if (output != null) {
+            output.onQueued(bytes);
         }
     }
 

@@ -1,25 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
-import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
-import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
-import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
-import org.apache.qpid.proton.engine.EndpointState;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,20 +20,19 @@ import org.slf4j.LoggerFactory;
 final class DeliveryReservation {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryReservation.class);
     private static final String ATTACHMENT = "quorummq-delivery-reservation";
-    private static final Duration STALL_MAX = Duration.ofSeconds(30);
-    private static final Duration LINK_CHECK_PAUSE = Duration.ofMillis(5);
+    private static final Duration STALL_CHECK_PAUSE = Duration.ofSeconds(1);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
     private final ConversionMemory memory;
     private final ConversionMemory.Reservation reserved;
     private final ServerConsumer consumer;
+    private final ConnectionOutput output;
     private final Channel channel;
     private final ChannelFutureListener onClose = closed -> release();
     private final AtomicReference<State> state = new AtomicReference<>(State.UNUSED);
     private boolean isAwaited;
     private boolean wasAwaited;
     private boolean wasUsable;
-    private volatile @Nullable Future<?> stallCheck;
 
     private enum State {
         UNUSED,
@@ -49,17 +41,19 @@ final class DeliveryReservation {
         RELEASED
     }
 
-    private DeliveryReservation(ConversionMemory memory, long bytes, ServerConsumer consumer, Channel channel) {
+    private DeliveryReservation(ConversionMemory memory, long bytes, ServerConsumer consumer, ConnectionOutput output) {
         this.memory = memory;
         this.reserved = memory.reserve(bytes);
         this.consumer = consumer;
-        this.channel = channel;
+        this.output = output;
+        this.channel = output.channel();
     }
 
-    static DeliveryReservation request(ConversionMemory memory, long bytes, ServerConsumer consumer, Channel channel) {
-        var reservation = new DeliveryReservation(memory, bytes, consumer, channel);
+    static DeliveryReservation request(
+            ConversionMemory memory, long bytes, ServerConsumer consumer, ConnectionOutput output) {
+        var reservation = new DeliveryReservation(memory, bytes, consumer, output);
         consumer.addAttachment(ATTACHMENT, reservation);
-        channel.closeFuture().addListener(reservation.onClose);
+        output.channel().closeFuture().addListener(reservation.onClose);
         reservation.reserved.whenGranted(consumer.getQueue().getExecutor(), reservation::offer);
         return reservation;
     }
@@ -127,31 +121,10 @@ final class DeliveryReservation {
         return isUsed;
     }
 
-    void releaseWhenSent(SessionCallback session, long unsentBytes) {
+    void releaseWhenSent(long unsentBytes) {
         reserved.keepUnsent(unsentBytes);
-        Runnable watch = () -> channel.eventLoop().execute(() -> {
-            closeIfStalled(-1);
-            // An AMQP connection has only scheduled its write by now.
-            channel.eventLoop().execute(this::awaitSent);
-        });
-        if (session instanceof DeferredWriter writer) {
-            writer.afterWrites(watch);
-        } else {
-            watch.run();
-        }
-    }
-
-    private void awaitSent() {
-        var first = channel.pipeline().firstContext();
-        if (first == null || !channel.isActive()) {
-            release();
-        } else if (bytesInLink() > 0) {
-            BackgroundTasks.after(channel.eventLoop(), LINK_CHECK_PAUSE, this::awaitSent);
-        } else {
-            // Writes complete in order. This one bypasses the encoders.
-            channel.flush();
-            first.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> releaseAndPrompt());
-        }
+        output.onReserved(consumer, unsentBytes, this::releaseAndPrompt);
+        closeIfStalled();
     }
 
     private void releaseAndPrompt() {
@@ -159,49 +132,28 @@ final class DeliveryReservation {
         consumer.getQueue().getExecutor().execute(this::promptIfAwaited);
     }
 
-    /** An AMQP link keeps a message while the connection is not writable or the client's session window is closed. */
-    private long bytesInLink() {
-        return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
-                        && link.getSender().getQueued() > 0
-                        && link.getSender().getSession().getRemoteState() != EndpointState.CLOSED
-                ? link.getSender().getSession().getOutgoingBytes()
-                : 0;
-    }
-
-    private void closeIfStalled(long positionBefore) {
-        var output = channel.unsafe().outboundBuffer();
-        if (output == null || state.get() == State.RELEASED) {
+    private void closeIfStalled() {
+        if (state.get() == State.RELEASED) {
             return;
         }
-        // Heartbeats add to the output of a stalled connection, so its size does not show progress.
-        var position = System.identityHashCode(output.current()) + output.currentProgress() + bytesInLink();
-        if (position == positionBefore && memory.isBlockedByClients()) {
+        if (output.stalledFor().compareTo(ConnectionOutput.STALL_MAX) >= 0 && memory.isBlockedByClients()) {
             disconnect();
         } else {
-            stallCheck = channel.eventLoop()
-                    .schedule(() -> closeIfStalled(position), STALL_MAX.toSeconds(), TimeUnit.SECONDS);
+            BackgroundTasks.after(channel.eventLoop(), STALL_CHECK_PAUSE, this::closeIfStalled);
         }
     }
 
     private void disconnect() {
-        // Bypasses the TLS handler, whose orderly close would wait for the client.
-        var first = channel.pipeline().firstContext();
-        if (first != null) {
-            LOG.warn(
-                    "Closing the connection from {}: the client has not read a large message in time, and other"
-                            + " consumers wait for its memory. Unacknowledged messages will be redelivered.",
-                    ProxyProtocolUtil.getRemoteAddress(channel));
-            var unused = first.close();
-        }
+        LOG.warn(
+                "Closing the connection from {}: the client has not read a large message in time, and other"
+                        + " consumers wait for its memory. Unacknowledged messages will be redelivered.",
+                output.clientAddress());
+        output.evict();
     }
 
     private void release() {
         state.set(State.RELEASED);
         reserved.close();
         channel.closeFuture().removeListener(onClose);
-        var check = stallCheck;
-        if (check != null) {
-            check.cancel(false);
-        }
     }
 }

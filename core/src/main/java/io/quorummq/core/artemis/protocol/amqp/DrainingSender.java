@@ -240,6 +240,8 @@ final class DrainingSender extends ProtonServerSenderContext {
     }
 
     private void afterRound() {
+        var transport = connection.getConnectionCallback().getTransportConnection();
+        Runnable retry = () -> connection.runLater(this::deliver);
         if (isClosed() || !sender.getDrain()) {
             isDraining = false;
         } else if (messageWriter.isWriting()) {
@@ -248,11 +250,9 @@ final class DrainingSender extends ProtonServerSenderContext {
                 && DeliveryMemory.isAwaitedBy(getBrokerConsumer())
                 && fruitlessRounds < FRUITLESS_ROUNDS_MAX) {
             fruitlessRounds = sender.getCredit() == creditBefore ? fruitlessRounds + 1 : 0;
-            BackgroundTasks.after(
-                    connection.getProtocolManager().getServer().getScheduledPool(),
-                    MEMORY_PAUSE,
-                    () -> connection.runLater(this::deliver));
-        } else if (connection.flowControl(() -> connection.runLater(this::deliver))) {
+            BackgroundTasks.after(connection.getProtocolManager().getServer().getScheduledPool(), MEMORY_PAUSE, retry);
+        } else if (!DeliveryMemory.retryIfDenied(getBrokerConsumer(), transport, retry)
+                && connection.flowControl(retry::run)) {
             fruitlessRounds = sender.getCredit() == creditBefore ? fruitlessRounds + 1 : 0;
             if (isMoreLikely && sender.getCredit() > 0 && fruitlessRounds < FRUITLESS_ROUNDS_MAX) {
                 deliver();

@@ -17,7 +17,6 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
@@ -40,9 +39,6 @@ import org.slf4j.LoggerFactory;
 final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShards.Subscriber, DeferredWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MqttDeliveryHandler.class);
 
-    /** The maximum size of the messages that are waiting for journal writes before they are sent. */
-    private static final long UNSENT_BYTES_MAX = 256 << 10;
-
     private final ActiveMQServer server;
     private final StorageManager storage;
     private final MqttSessionAccessor artemis;
@@ -50,7 +46,6 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     private final MqttClientSession session;
     private final PublishEncoder encoder;
     private final int defaultInFlightMax;
-    private final AtomicLong unsentBytes = new AtomicLong();
 
     /** The consumers that were denied credit. Their queues do not retry on their own. */
     private final Set<ServerConsumer> starved = ConcurrentHashMap.newKeySet();
@@ -131,7 +126,6 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     private boolean canSend(@Nullable MessageReference ref) {
         return pauses.get() == 0
                 && !hasWaiting
-                && unsentBytes.get() < UNSENT_BYTES_MAX
                 && (ref == null || !ref.isDurable() || session.outgoing().inFlight() < inFlightMax());
     }
 
@@ -263,11 +257,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
                             packet.variableHeader().properties()),
                     packet.payload());
         }
-        unsentBytes.addAndGet(fixed.remainingLength());
-        writer.send(packet, () -> {
-            unsentBytes.addAndGet(-fixed.remainingLength());
-            promptStarved();
-        });
+        writer.send(packet);
         return true;
     }
 

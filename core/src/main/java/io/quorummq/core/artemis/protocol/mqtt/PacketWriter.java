@@ -52,21 +52,12 @@ final class PacketWriter {
         return channel.isActive();
     }
 
-    void send(MqttMessage packet) {
-        send(packet, () -> {});
-    }
-
     /** Sends the packet once earlier writes are durable. If a write has failed, closes the connection instead. */
-    void send(MqttMessage packet, Runnable afterward) {
-        writes.executeOnCompletion(new StorageCallback(
-                () -> {
-                    sendNow(packet);
-                    afterward.run();
-                },
-                (code, message) -> {
-                    ReferenceCountUtil.release(packet);
-                    close();
-                }));
+    void send(MqttMessage packet) {
+        writes.executeOnCompletion(new StorageCallback(() -> sendNow(packet), (code, message) -> {
+            ReferenceCountUtil.release(packet);
+            close();
+        }));
     }
 
     /** Sends PUBACK, PUBREC, PUBREL or PUBCOMP. */

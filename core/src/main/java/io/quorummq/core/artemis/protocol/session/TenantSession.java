@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.message.output.CoreCredit;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
@@ -312,6 +313,11 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         } else {
             super.deleteQueue(own, enforceSecurity);
         }
+    }
+
+    @Override
+    public void receiveConsumerCredits(long id, int credits) throws Exception {
+        super.receiveConsumerCredits(id, CoreCredit.granted(getRemotingConnection(), credits));
     }
 
     @Override

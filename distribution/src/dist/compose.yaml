@@ -12,6 +12,8 @@ x-node: &node
   tmpfs: ["/tmp:exec"]
   mem_limit: 1g
   stop_grace_period: 2m
+  # A node whose threads are stuck exits in order to be restarted.
+  restart: on-failure
 
 services:
   # Creates an instance directory for each node, unless the volume already has them.

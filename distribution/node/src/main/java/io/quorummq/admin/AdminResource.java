@@ -36,11 +36,11 @@ public final class AdminResource {
         this.privateMetrics = privateMetrics;
     }
 
-    /** Reports that the process is alive and responding. */
+    /** Reports whether the process can go on without a restart; see {@link Health#isAlive}. */
     @GET
     @Path("health/live")
     public Response live() {
-        return health("alive", true);
+        return health("alive", health.isAlive());
     }
 
     /** Reports readiness; see {@link Health#isReady}. */

@@ -6,6 +6,11 @@ package io.quorummq.admin;
  * thread.
  */
 public interface Health {
+    /** Returns false if threads of this node are stuck, so that only a restart can repair it. */
+    default boolean isAlive() {
+        return true;
+    }
+
     /** Returns whether this node has caught up with the leader, is in contact with a majority, and is not stopping. */
     boolean isReady();
 

@@ -18,6 +18,7 @@ import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.reflect.PrivateField;
+import io.quorummq.node.watchdog.Watchdog;
 import io.quorummq.replication.ratis.RatisFields;
 import java.io.IOException;
 import java.net.URI;
@@ -39,12 +40,13 @@ public final class Node implements AutoCloseable {
 
     private final BrokerConfiguration configuration;
 
+    private final Watchdog watchdog;
     private final NodeAssembly assembly;
 
     /**
      * Creates, but does not start, an embedded node on a complete instance directory. An embedded node shares its
      * process with other code, such as a test. The heap usage of that process says little about the node, so the memory
-     * alarm is disabled unless {@code broker.xml} sets its threshold.
+     * alarm is disabled unless {@code broker.xml} sets its threshold. The watchdog never ends the process.
      *
      * @param wall this machine's clock; queues use the cluster time, which follows it gradually
      * @throws ConfigurationException if another process is using the instance directory, or its configuration is
@@ -72,7 +74,8 @@ public final class Node implements AutoCloseable {
             var budget = MemoryBudget.ofThisProcess();
             var alarm = memoryAlarm(configuration, budget, isEmbedded);
             var resources = NodeResources.of(home, configuration, budget, alarm, wall, random);
-            assembly = new NodeAssembly(resources, lock, new NodeHealth());
+            watchdog = new Watchdog(resources.self(), home.log(), wall, isEmbedded);
+            assembly = new NodeAssembly(resources, lock, new NodeHealth(), watchdog);
             resources.plugins().warnings().forEach(warning -> LOG.warn("{}", warning));
         } catch (RuntimeException e) {
             lock.close();
@@ -135,9 +138,11 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Returns whether this node has caught up with the leader, is in contact with a majority, and is not stopping. */
+    /** Returns whether this node has caught up with the leader, is in contact with a majority, and neither hangs nor stops. */
     public boolean isReady() {
-        return assembly.serving().isServing() && assembly.router().isReady();
+        return assembly.serving().isServing()
+                && watchdog.isHealthy()
+                && assembly.router().isReady();
     }
 
     /**
@@ -219,6 +224,11 @@ public final class Node implements AutoCloseable {
 
     private final class NodeHealth implements Health {
         @Override
+        public boolean isAlive() {
+            return watchdog.isAlive();
+        }
+
+        @Override
         public boolean isReady() {
             return Node.this.isReady();
         }
@@ -227,6 +237,7 @@ public final class Node implements AutoCloseable {
         public boolean isLeader() {
             // The broker can be active before the HTTP port is open.
             return assembly.serving().isServing()
+                    && watchdog.isHealthy()
                     && assembly.shards()
                             .metadata()
                             .serving()

@@ -67,6 +67,7 @@ import io.quorummq.node.monitoring.ShardMeters;
 import io.quorummq.node.monitoring.ThirdCopyMonitor;
 import io.quorummq.node.monitoring.TlsMonitor;
 import io.quorummq.node.standby.PrimarySite;
+import io.quorummq.node.watchdog.Watchdog;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.IdentityFiles;
@@ -82,6 +83,7 @@ import java.util.stream.Stream;
 /** Creates the services of a node. The list in {@link #list} and its parts is the node's table of contents. */
 final class NodeAssembly {
     private final NodeResources node;
+    private final Watchdog watchdog;
     private final Shards shards = new Shards();
     private final BackupProgress backupProgress = new BackupProgress(System::nanoTime);
     private final ClusterMetadata metadata;
@@ -111,8 +113,9 @@ final class NodeAssembly {
      *
      * @throws ConfigurationException if the instance's configuration is invalid
      */
-    NodeAssembly(NodeResources node, InstanceDirectoryLock lock, Health health) {
+    NodeAssembly(NodeResources node, InstanceDirectoryLock lock, Health health, Watchdog watchdog) {
         this.node = node;
+        this.watchdog = watchdog;
         var self = node.self();
         var cluster = node.cluster().clusterId();
         var peers = node.peers();
@@ -197,6 +200,7 @@ final class NodeAssembly {
                 NodeService.closing(metrics::close),
                 new StartupChecks(node, tls),
                 new MemoryMonitor(node.alarm(), System::nanoTime),
+                watchdog,
                 admin,
                 NodeService.closing(shared.pusher()::close),
                 node,

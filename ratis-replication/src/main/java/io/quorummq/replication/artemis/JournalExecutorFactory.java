@@ -15,6 +15,7 @@ final class JournalExecutorFactory implements ExecutorFactory {
     private static final int ASKED_FOR = 3;
 
     private final ExecutorFactory engine;
+    private final ArtemisExecutor appends = new OrderedExecutor(Runnable::run);
     private int asked;
 
     /**
@@ -29,6 +30,10 @@ final class JournalExecutorFactory implements ExecutorFactory {
     @Override
     public synchronized ArtemisExecutor getExecutor() {
         asked++;
-        return asked % ASKED_FOR == 0 ? new OrderedExecutor(Runnable::run) : engine.getExecutor();
+        return asked % ASKED_FOR == 0 ? appends : engine.getExecutor();
+    }
+
+    ArtemisExecutor appends() {
+        return appends;
     }
 }

@@ -25,7 +25,9 @@ import org.apache.activemq.artemis.core.persistence.QueueBindingInfo;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.files.FileStoreMonitor;
+import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
+import org.jspecify.annotations.Nullable;
 
 /** An Artemis storage manager that keeps the journals and large messages in replicated files. */
 final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
@@ -39,6 +41,9 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     private final File local;
     private final long pruneAfterBytes;
     private final long firstId;
+
+    /** Set by {@link #init}, so an initializer would overwrite it. */
+    private @Nullable ArtemisExecutor appends;
 
     /** The IDs of new queues, keyed by the transaction that Artemis has yet to commit. */
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
@@ -78,9 +83,11 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
         originalBindingsJournal = bindingsJournal;
 
         journalFF = new ReplicatedFileFactory(errors, MESSAGES, names, WritePolicy.ESSENTIAL);
+        var executors = new JournalExecutorFactory(ioExecutorFactory);
+        appends = executors.appends();
         messageJournal =
                 new JournalImpl(
-                        new JournalExecutorFactory(ioExecutorFactory),
+                        executors,
                         config.getJournalFileSize(),
                         config.getJournalMinFiles(),
                         config.getJournalPoolFiles(),
@@ -112,6 +119,11 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
 
         largeMessagesDirectory = LARGE_MESSAGES;
         largeMessagesFactory = new ReplicatedFileFactory(errors, LARGE_MESSAGES, names, WritePolicy.OF_ONE_SENDER);
+    }
+
+    @Override
+    public @Nullable ArtemisExecutor appendExecutor() {
+        return appends;
     }
 
     /** Skips the IDs that a lost part of the shard's history may have used. Other shards and clients remember them. */

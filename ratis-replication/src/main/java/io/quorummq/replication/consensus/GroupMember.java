@@ -30,6 +30,9 @@ public interface GroupMember extends AutoCloseable {
     /** Works like {@link LeaderRole#resign}. */
     CompletableFuture<Void> resign();
 
+    /** Works like {@link LeaderRole#abdicate}. */
+    void abdicate(String reason);
+
     /** Returns the UUID under which this node votes. */
     UUID id();
 

@@ -441,6 +441,11 @@ public final class RaftMember implements GroupMember {
     }
 
     @Override
+    public void abdicate(String reason) {
+        standing.running().ifPresent(running -> running.leaderRole().abdicate(reason));
+    }
+
+    @Override
     public RaftStatus status() {
         return requireRunning().status();
     }

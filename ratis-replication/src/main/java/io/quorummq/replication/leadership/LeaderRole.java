@@ -163,6 +163,23 @@ public final class LeaderRole implements AutoCloseable {
         return done;
     }
 
+    /**
+     * Fences the log and transfers leadership if another member is responsive. This blocks the caller instead of using the
+     * event thread, which a broker that hangs may never release.
+     */
+    public void abdicate(String reason) {
+        Leadership last;
+        synchronized (this) {
+            last = current;
+        }
+        if (last != null) {
+            last.log().fence(reason);
+            if (ballot.isLeaderInTerm(last.term()) && ballot.successor().isPresent()) {
+                transferOrStepDown(last.term());
+            }
+        }
+    }
+
     /** Handles Raft's notice that this node is the leader and has applied all entries of earlier terms. */
     public void onReady(long term) {
         synchronized (this) {

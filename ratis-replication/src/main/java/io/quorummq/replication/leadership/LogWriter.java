@@ -44,6 +44,7 @@ public final class LogWriter implements LeaderLog {
     private final Condition commits = lock.newCondition();
     private final PendingEntries pending;
     private final Thread submitter;
+    private volatile long acceptedSequence;
     private volatile long committedSequence;
     private @Nullable FencedException fenced;
     private boolean hasAlarm;
@@ -54,6 +55,9 @@ public final class LogWriter implements LeaderLog {
      */
     public record WriterEnvironment(
             String shard, LogSink sink, LongSupplier clockMillis, LongSupplier nanoTicker, Executor callbacks) {}
+
+    /** The sequence numbers of the last entry that has operations and of the last committed one. Fencing makes them equal. */
+    public record Progress(long accepted, long committed) {}
 
     /**
      * Creates a writer.
@@ -108,6 +112,9 @@ public final class LogWriter implements LeaderLog {
         try {
             awaitCapacity(bytes, waitNanosMax);
             var sequence = pending.add(operation, bytes, callback);
+            if (sequence != acceptedSequence) {
+                acceptedSequence = sequence;
+            }
             wakeSubmitterIfNeeded();
             return sequence;
         } finally {
@@ -186,6 +193,11 @@ public final class LogWriter implements LeaderLog {
     @Override
     public int operationBytesMax() {
         return limits.operationBytesMax();
+    }
+
+    /** Returns how far this writer has come, without taking its lock. */
+    public Progress progress() {
+        return new Progress(acceptedSequence, committedSequence);
     }
 
     /** Returns the number of bytes that were accepted but not yet submitted to Raft. */
@@ -354,6 +366,7 @@ public final class LogWriter implements LeaderLog {
                 return;
             }
             fenced = exception;
+            acceptedSequence = committedSequence;
             pending.dropAll().forEach(entry -> report(entry.callbacks(), exception));
             work.signalAll();
             commits.signalAll();

@@ -334,6 +334,34 @@ final class LeaderRoleTest {
     }
 
     @Test
+    void abdicationDoesNotWaitForABrokerThatHangs() throws Exception {
+        var hanging = new CountDownLatch(1);
+        var released = new CountDownLatch(1);
+        replaceHandler(new RecordingLeadershipHandler() {
+            @Override
+            public void becomeLeader(Leadership leadership) throws Exception {
+                hanging.countDown();
+                released.await();
+            }
+        });
+        ballot.leadsIn = 3;
+        leaderRole.onReady(3);
+        assertThat(hanging.await(60, TimeUnit.SECONDS)).isTrue();
+
+        leaderRole.abdicate("without a successor");
+        var callsWithoutSuccessor = List.copyOf(ballot.calls);
+        ballot.hasSuccessor = true;
+        leaderRole.abdicate("with a successor");
+        ballot.leadsIn = 5;
+        leaderRole.onReady(5);
+        leaderRole.abdicate("after another election");
+
+        assertThat(callsWithoutSuccessor).isEmpty();
+        assertThat(ballot.calls).containsExactly("transfer fenced", "transfer fenced");
+        released.countDown();
+    }
+
+    @Test
     void closeEndsLeadershipPermanently() {
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());

@@ -101,6 +101,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +126,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final CredentialSecurityManager security;
     private final EngineServer server;
     private final EngineDrain drain;
+    private final EngineProbe probe;
     private List<LoadedPlugin> plugins = List.of();
     private volatile @Nullable ArtemisBroker broker;
     private volatile @Nullable Runnable afterLastClient;
@@ -161,6 +163,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new EngineServer(configuration, security, storage, context, sendLimits, settings.unpagedIdleMessages());
         this.sendPolicy = server.sendPolicy();
         this.drain = new EngineDrain(server, settings.drainTimeout());
+        this.probe = new EngineProbe(server);
         context.parts(parts());
     }
 
@@ -461,6 +464,21 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Returns whether clients can connect. */
     public boolean isActive() {
         return server.isActive();
+    }
+
+    /**
+     * Passes through the locks and executors that clients share, and blocks wherever the engine hangs. Must be called
+     * from one thread at a time, and may throw while the engine stops.
+     *
+     * @param next receives the name of each of them before the wait for it
+     */
+    public void probe(Consumer<String> next) throws InterruptedException {
+        probe.run(next);
+    }
+
+    /** Returns whether the engine has finished stopping, which can be later than the return of {@link #abandon}. */
+    public boolean hasStopped() {
+        return server.threads().isTerminated();
     }
 
     /**

@@ -88,6 +88,11 @@ final class EngineThreads {
         configuration.setAcceptorConfigurations(acceptors);
     }
 
+    /** Returns whether {@link #close} has been called and the pool's threads have ended. */
+    boolean isTerminated() {
+        return pool.isTerminated();
+    }
+
     /** Shuts down the pool in the same way that Artemis shuts down its own. */
     void close() {
         try {

@@ -9,6 +9,8 @@ import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
+import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
+import org.jspecify.annotations.Nullable;
 
 /** The base of every {@link Storage}'s journals, in which no property of a large core message can fail the load. */
 public class EngineStorageManager extends JournalStorageManager {
@@ -20,6 +22,11 @@ public class EngineStorageManager extends JournalStorageManager {
                 server.getScheduledPool(),
                 server.getIOExecutorFactory(),
                 onCriticalError);
+    }
+
+    /** Returns the executor that appends the records of the message journal, or null if only Artemis knows it. */
+    public @Nullable ArtemisExecutor appendExecutor() {
+        return null;
     }
 
     @Override

@@ -27,6 +27,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,6 +157,16 @@ public final class ActiveBroker implements ShardEngine {
     @Override
     public boolean isActive() {
         return engine.isActive();
+    }
+
+    @Override
+    public void probe(Consumer<String> next) throws InterruptedException {
+        engine.probe(next);
+    }
+
+    @Override
+    public boolean hasStopped() {
+        return engine.hasStopped();
     }
 
     /** Returns the port on which an acceptor listens. */

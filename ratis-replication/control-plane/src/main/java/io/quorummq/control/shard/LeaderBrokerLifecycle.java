@@ -30,6 +30,8 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     private volatile @Nullable LeaderContext serving;
     private volatile @Nullable LeaderFiles sealed;
     private volatile Duration lastActivation = Duration.ZERO;
+    private volatile Consumer<EngineTerm> observer = unobserved -> {};
+    private @Nullable EngineTerm term;
 
     /** The files and the engine of the term in which this node is currently serving. */
     public record LeaderContext(LeaderFiles files, ShardEngine engine) {
@@ -82,9 +84,28 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
         return lastActivation;
     }
 
+    /** Ends the wait for a first activation that will never finish. */
+    public void failFirstActivation(String reason) {
+        first.completeExceptionally(new IllegalStateException(reason));
+    }
+
+    /** Sets the observer that receives each leadership before its engine starts. */
+    public void observeTerms(Consumer<EngineTerm> newObserver) {
+        observer = newObserver;
+    }
+
     @Override
     public void becomeLeader(Leadership leadership) throws Exception {
-        activate(leadership.log());
+        var begun = new EngineTerm(leadership.log());
+        term = begun;
+        observer.accept(begun);
+        try {
+            activate(leadership.log());
+        } catch (Exception | Error e) {
+            begun.enter(EngineTerm.Phase.RELEASED);
+            throw e;
+        }
+        begun.serve(serving().map(LeaderContext::engine).orElse(null));
     }
 
     /** Prepares the files and starts an engine that writes to the given log. */
@@ -128,14 +149,27 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
 
     @Override
     public void prepareToStepDown(Leadership leadership) {
-        // The engine stays accessible meanwhile, because requests in progress may involve several shards.
-        serving().ifPresent(last -> last.engine().drain(leadership.log()::isFenced));
-        deactivate(leadership.log().isFenced() ? ShardEngine::abandon : ShardEngine::close);
+        endTerm(() -> {
+            // The engine stays accessible meanwhile, because requests in progress may involve several shards.
+            serving().ifPresent(last -> last.engine().drain(leadership.log()::isFenced));
+            deactivate(leadership.log().isFenced() ? ShardEngine::abandon : ShardEngine::close);
+        });
     }
 
     @Override
     public void loseLeadership(Leadership leadership) {
-        deactivate(ShardEngine::abandon);
+        endTerm(() -> deactivate(ShardEngine::abandon));
+    }
+
+    private void endTerm(Runnable stop) {
+        var ending = Optional.ofNullable(term);
+        term = null;
+        ending.ifPresent(last -> last.enter(EngineTerm.Phase.STOPPING));
+        try {
+            stop.run();
+        } finally {
+            ending.ifPresent(last -> last.enter(EngineTerm.Phase.RELEASED));
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorummq.control.shard;
 
 import io.quorummq.core.tenant.Tenants;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** What a shard's leader runs on the replicated files during one term. */
 public interface ShardEngine extends AutoCloseable {
@@ -12,6 +13,14 @@ public interface ShardEngine extends AutoCloseable {
     void start();
 
     boolean isActive();
+
+    /** Blocks wherever the engine hangs, and names each lock or executor before it waits for it. */
+    default void probe(Consumer<String> next) throws InterruptedException {}
+
+    /** Returns whether an engine that was closed or abandoned has finished stopping. */
+    default boolean hasStopped() {
+        return true;
+    }
 
     /** Answers the requests in progress and disconnects the clients, for a limited time and only until the log is fenced. */
     default void drain(BooleanSupplier isFenced) {}

@@ -306,6 +306,11 @@ final class SimulatedMember implements GroupMember, GroupMembership {
     }
 
     @Override
+    public void abdicate(String reason) {
+        throw new UnsupportedOperationException("the simulation has no watchdog");
+    }
+
+    @Override
     public CompletableFuture<Void> resign() {
         return role.handOver(Optional.empty());
     }

@@ -47,9 +47,7 @@ public final class ReplicatedStorage implements Storage {
         var config = engine.server().getConfiguration();
         enforceReplicationSettings(config);
         requireSameFileSize(errors.files(), config.getJournalFileSize());
-        var journals = new ReplicatedStorageManager(engine, errors, disk.toFile(), firstId);
-        engine.server().getCriticalAnalyzer().add(journals);
-        return journals;
+        return new ReplicatedStorageManager(engine, errors, disk.toFile(), firstId);
     }
 
     /**

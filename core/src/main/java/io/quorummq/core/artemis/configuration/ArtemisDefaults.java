@@ -31,6 +31,7 @@ final class ArtemisDefaults {
         // Otherwise Artemis would look for its native journal library and log at every start that it is missing.
         artemis.setJournalType(JournalType.NIO)
                 .setConfigurationFileRefreshPeriod(-1)
+                .setCriticalAnalyzer(false)
                 .setJournalPoolFiles(JOURNAL_POOL_FILES)
                 .setJournalCompactMinFiles(JOURNAL_COMPACT_MIN_FILES)
                 .setDiskScanPeriod(DISK_SCAN_MILLIS)

@@ -440,8 +440,7 @@ public final class BrokerConfiguration {
                 .setConnectorServiceConfigurations(new ArrayList<>())
                 .clearAMQPConnectionConfigurations()
                 .setMetricsConfiguration(new MetricsConfiguration())
-                .setJMXManagementEnabled(false)
-                .setCriticalAnalyzer(false);
+                .setJMXManagementEnabled(false);
         artemis.getFederationConfigurations().clear();
         artemis.getLockCoordinatorConfigurations().clear();
         artemis.clearAcceptorConfigurations();

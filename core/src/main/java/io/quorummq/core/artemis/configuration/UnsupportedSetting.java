@@ -50,6 +50,13 @@ public record UnsupportedSetting(List<String> elements, boolean isRefused, Patte
                     "network-check-NIC",
                     "network-check-ping-command",
                     "network-check-ping6-command"),
+            ignored(
+                    "false",
+                    "a watchdog is built in, which gives up the shard of a broker that hangs",
+                    "critical-analyzer",
+                    "critical-analyzer-timeout",
+                    "critical-analyzer-check-period",
+                    "critical-analyzer-policy"),
             ignored("NIO", "the journal is stored in replicated files", "journal-type"),
             ignored(
                     "true",

@@ -41,6 +41,10 @@ final class UnsupportedSettingTest {
             network-check-NIC                | eth0
             network-check-ping-command       | ping
             network-check-ping6-command      | ping6
+            critical-analyzer                | true
+            critical-analyzer-timeout        | 120000
+            critical-analyzer-check-period   | 60000
+            critical-analyzer-policy         | HALT
             journal-type                     | ASYNCIO
             persistence-enabled              | false
             journal-datasync                 | false

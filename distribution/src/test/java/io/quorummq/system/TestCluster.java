@@ -69,6 +69,7 @@ public record TestCluster(ClusterSettings settings) {
         ReservedPorts.reserveReleasePorts();
         var cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
         cluster.setWarmUps(0);
+        cluster.failOnHang(true);
         return cluster;
     }
 

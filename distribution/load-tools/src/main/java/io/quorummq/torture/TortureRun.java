@@ -105,10 +105,10 @@ public final class TortureRun {
                 cluster.placement().awaitSettledIfPartial();
                 spreadLeaders(cluster);
                 isSound = (settings.hasOnlyApplications() ? tortureApplications(cluster) : torture(cluster))
-                        && cluster.outOfMemoryErrors().isEmpty();
+                        && cluster.fatalErrors().isEmpty();
             } finally {
                 if (!isSound) {
-                    cluster.outOfMemoryErrors().forEach(error -> print("FAILED: " + error));
+                    cluster.fatalErrors().forEach(error -> print("FAILED: " + error));
                     var logs = settings.directory()
                             .resolveSibling(settings.directory().getFileName() + "-logs");
                     cluster.keepLogs(logs);
@@ -292,8 +292,8 @@ public final class TortureRun {
             print(fault.name());
             try {
                 strikes.add(fault.name(), context.inject(fault));
-                if (!context.cluster().outOfMemoryErrors().isEmpty()) {
-                    throw new FaultFailure("a node ran out of memory");
+                if (!context.cluster().fatalErrors().isEmpty()) {
+                    throw new FaultFailure("a node ran out of memory or hung");
                 }
             } catch (FaultFailure | ClusterFailure | LoadFailure e) {
                 print("FAILED: " + fault.name() + ": " + e.getMessage());

@@ -8,6 +8,7 @@ import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.endpoints.ClusterEndpoints;
+import io.quorummq.node.watchdog.Watchdog;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +66,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Thread atExit = new Thread(this::closeAll, "close-cluster");
 
     private volatile int shardCount;
+    private volatile boolean isHangFailure;
 
     private LocalCluster(ClusterSettings settings, Launcher launcher, SecureRandom random, LongSupplier nanoTime) {
         this.shardCount = settings.shards();
@@ -473,12 +476,28 @@ public final class LocalCluster implements AutoCloseable {
         nodes.forEach(LocalNode::requireAlive);
     }
 
-    /** Returns one line for each node that has ever run out of memory, even if it has been restarted since. */
-    public List<String> outOfMemoryErrors() {
-        return created.stream()
-                .flatMap(node ->
-                        node.outOfMemoryError().map(line -> node.label() + " ran out of memory: " + line).stream())
+    /** Returns a line for each node that has ever run out of memory or hung, even if it has been restarted since. */
+    public List<String> fatalErrors() {
+        return Stream.concat(reported(OutOfMemoryError.class.getName(), "ran out of memory"), hangs())
                 .toList();
+    }
+
+    private Stream<String> hangs() {
+        return reported(Watchdog.FINDING, "hung");
+    }
+
+    private Stream<String> reported(String text, String meaning) {
+        return created.stream()
+                .flatMap(node -> node.output()
+                        .lines()
+                        .filter(line -> line.contains(text))
+                        .limit(1)
+                        .map(line -> node.label() + " " + meaning + ": " + line));
+    }
+
+    /** Sets whether {@link #close} fails if a node's watchdog has found a hang, which a failover would otherwise hide. */
+    public void failOnHang(boolean isFailure) {
+        isHangFailure = isFailure;
     }
 
     /** Describes the startup stage of each node. */
@@ -567,11 +586,16 @@ public final class LocalCluster implements AutoCloseable {
     /** Kills all processes and removes all created resources. Resources that cannot be removed are logged. */
     @Override
     public void close() {
+        var hangs = isHangFailure ? hangs().toList() : List.<String>of();
+        isHangFailure = false;
         closeAll();
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException endingAlready) {
             LOG.debug("The shutdown hook is already running", endingAlready);
+        }
+        if (!hangs.isEmpty()) {
+            throw new ClusterFailure(String.join("\n", hangs));
         }
     }
 

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -137,13 +136,6 @@ public final class LocalNode {
             throw new ClusterFailure(
                     label() + " exited unexpectedly with code " + exitCode().orElseThrow());
         }
-    }
-
-    /** Returns the first line in which any process of this node reported an OutOfMemoryError. */
-    public Optional<String> outOfMemoryError() {
-        return output().lines()
-                .filter(line -> line.contains(OutOfMemoryError.class.getName()))
-                .findFirst();
     }
 
     /** Returns the exit code of the most recent process, or empty while it is running. */

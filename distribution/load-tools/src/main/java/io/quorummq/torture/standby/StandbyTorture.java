@@ -120,9 +120,8 @@ public final class StandbyTorture {
             print("injected: " + counts);
             print(history.toString());
             var verified = sites.primary().get(0).command("cluster", "verify");
-            if (!verified.isSuccess() || !cluster.outOfMemoryErrors().isEmpty()) {
-                throw new ClusterFailure(
-                        verified.out() + verified.err() + String.join("\n", cluster.outOfMemoryErrors()));
+            if (!verified.isSuccess() || !cluster.fatalErrors().isEmpty()) {
+                throw new ClusterFailure(verified.out() + verified.err() + String.join("\n", cluster.fatalErrors()));
             }
             print("all guarantees held");
             return true;

@@ -33,6 +33,19 @@ groups:
         annotations:
           summary: 'The leader of shard {{ $labels.shard }} of {{ $labels.job }} keeps changing'
           description: 'Check for slow disks, CPU starvation and packet loss.'
+      - alert: QuorumMQNodeHung
+        expr: quorummq_watchdog_recent_hangs > 0
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} hung in the last 24 hours'
+          description: 'Report the thread dump that "quorummq cluster status" names, and then delete it.'
+      # A node that is restarting exports nothing, so the rule looks back.
+      - alert: QuorumMQHangsRecur
+        expr: sum by (job) (max_over_time(quorummq_watchdog_recent_hangs[5m])) >= 3
+        labels: {severity: critical}
+        annotations:
+          summary: 'The nodes of {{ $labels.job }} hung {{ $value }} times in the last 24 hours'
+          description: 'Stop the client or remove the plugin that the thread dumps point to. "quorummq cluster status" names them.'
       - alert: QuorumMQReplicaBehind
         expr: max by (job, shard, node) (quorummq_raft_lag_entries) > 1000
         for: 5m

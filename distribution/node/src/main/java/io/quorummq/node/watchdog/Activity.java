@@ -6,6 +6,6 @@ enum Activity {
     IDLE,
     /** A thread is at work on a long task, or waits for the disk, a plugin or another process. */
     WORKING,
-    /** A plugin or a wait for another process has used the processor, so it is slow but does not hang. */
+    /** A thread that uses the disk, a plugin or another process has used the processor, so it is slow but does not hang. */
     ADVANCING
 }

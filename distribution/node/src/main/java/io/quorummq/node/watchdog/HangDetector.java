@@ -51,9 +51,9 @@ final class HangDetector {
         if (idleTicks >= IDLE_TICKS_MAX) {
             return Optional.of("no thread worked on it for " + IDLE_TICKS_MAX + " s");
         }
-        // Loading a large journal writes nothing, and would take as long on every other node.
+        // Loading many queues can take long without touching a file, and would take as long on every other node.
         if (fruitlessTicks >= FRUITLESS_TICKS_MAX && phase != Phase.STARTING) {
-            return Optional.of("nothing was written for " + FRUITLESS_TICKS_MAX + " s");
+            return Optional.of("nothing was read or written for " + FRUITLESS_TICKS_MAX + " s");
         }
         return Optional.empty();
     }

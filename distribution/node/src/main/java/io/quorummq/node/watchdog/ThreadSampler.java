@@ -62,13 +62,10 @@ final class ThreadSampler implements JvmThreads {
 
     private static Activity activityOf(StackFrames stack, Sample before, Sample now, boolean isRunnable) {
         var usedNanos = now.cpuNanos() - before.cpuNanos();
-        if (stack.callsOut()) {
+        if (stack.callsOut() || stack.usesStorage()) {
             return usedNanos > 0 ? Activity.ADVANCING : Activity.WORKING;
         }
-        var isAtWork = isRunnable
-                || stack.usesStorage()
-                || usedNanos >= WORK_NANOS_MIN
-                || !Objects.equals(now.lock(), before.lock());
+        var isAtWork = isRunnable || usedNanos >= WORK_NANOS_MIN || !Objects.equals(now.lock(), before.lock());
         return isAtWork && now.repeats() >= LONG_TASK_SAMPLES ? Activity.WORKING : Activity.IDLE;
     }
 

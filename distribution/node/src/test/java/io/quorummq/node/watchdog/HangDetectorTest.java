@@ -20,7 +20,7 @@ final class HangDetectorTest {
             one queue stuck while others write    | SERVING  | IDLE      | true  | 120
             endless loop, or plugin that is stuck | SERVING  | WORKING   | false | 300
             large purge                           | SERVING  | WORKING   | true  | -1
-            slow plugin                           | SERVING  | ADVANCING | false | -1
+            slow plugin, or a long scan of pages  | SERVING  | ADVANCING | false | -1
             stuck start                           | STARTING | IDLE      | false | 30
             loading a large journal               | STARTING | WORKING   | false | -1
             stuck stop                            | STOPPING | IDLE      | false | 30

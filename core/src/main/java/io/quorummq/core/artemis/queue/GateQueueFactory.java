@@ -98,14 +98,11 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     /** Creates a last-value queue as Artemis does, but with limited read-ahead. */
     private Queue lastValueQueue(QueueConfiguration config, Filter filter, @Nullable PageSubscription pages) {
         var keyed = hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME);
-        var queue = new EngineLastValueQueue(keyed, filter, withReadAheadLimit(pages), server, this, context);
-        server.getCriticalAnalyzer().add(queue);
-        return queue;
+        return new EngineLastValueQueue(keyed, filter, withReadAheadLimit(pages), server, this, context);
     }
 
     private GateQueue gateQueue(QueueConfiguration config, @Nullable Filter filter, @Nullable PageSubscription pages) {
         var queue = new GateQueue(config, filter, withReadAheadLimit(pages), server, this, context, branches);
-        server.getCriticalAnalyzer().add(queue);
         context.queues().add(queue);
         return queue;
     }
@@ -122,9 +119,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     }
 
     private BucketQueue bucketQueue(QueueConfiguration config, TimingWheel.Bucket bucket, PageSubscription pages) {
-        var queue = new BucketQueue(config, bucket, withOrderedCounter(pages), server, this);
-        server.getCriticalAnalyzer().add(queue);
-        return queue;
+        return new BucketQueue(config, bucket, withOrderedCounter(pages), server, this);
     }
 
     @Override

@@ -5,7 +5,9 @@ import io.quorummq.core.artemis.storage.SettingsCheckingStorageManager;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
+import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.File;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +41,7 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     private static final int BINDINGS_FILES_MIN = 2;
 
     private final File local;
+    private final LeaderFiles files;
     private final long pruneAfterBytes;
     private final long firstId;
 
@@ -51,6 +54,7 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     ReplicatedStorageManager(Storage.Engine engine, FencingErrorListener errors, File local, long firstId) {
         super(engine, errors);
         this.local = local;
+        this.files = errors.files();
         this.firstId = firstId;
         // The page cache is still empty while the journal is loaded, so its share of the heap can be used.
         this.pruneAfterBytes = engine.paging().budget().bytes(Share.PAGE_CACHE);
@@ -180,6 +184,16 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     @Override
     public OperationContext newContext(Executor of) {
         return new CompletionContext(of);
+    }
+
+    @Override
+    protected File disk() {
+        return local;
+    }
+
+    @Override
+    protected void awaitWrites() throws IOException {
+        files.awaitApplied();
     }
 
     /** Monitors the disk of the replicated files, because that is the disk that can fill up. */

@@ -29,7 +29,7 @@ public final class LeaderFile {
     };
 
     /** The maximum wait for a read. It is longer than the log may go without a commit before it fences itself. */
-    private static final long READ_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    static final long READ_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
     private static final long OFFER_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 

@@ -39,6 +39,9 @@ public final class LeaderFiles {
     private final ShardDependencies dependencies = new ShardDependencies(this);
     private FileId nextId;
 
+    /** The sequence number of the entry of a recent operation. Concurrent writers may leave that of an earlier one. */
+    private volatile long lastEntry;
+
     /** Creates the view at the start of a leadership, once all entries of earlier terms have been applied. */
     public LeaderFiles(Leadership leadership, Store store) {
         this(leadership.log(), store);
@@ -193,6 +196,13 @@ public final class LeaderFiles {
         }
     }
 
+    /** Works like {@link #sync}, but does not wait for callbacks, so the caller may hold a lock that one of them needs. */
+    public void awaitApplied() throws IOException {
+        if (!log.awaitCommitted(lastEntry, LeaderFile.READ_WAIT_NANOS_MAX)) {
+            throw new IOException("timed out waiting for the pending writes to the Raft log");
+        }
+    }
+
     long zeroFrom(FileId file) {
         return store.table().zeroFrom(file);
     }
@@ -232,7 +242,9 @@ public final class LeaderFiles {
     long append(FileOperation operation, LogCallback callback) throws FencedException {
         try {
             dependencies.flush(record -> log.append(record, LeaderFile.UNHEARD));
-            return log.append(operation, callback);
+            var entry = log.append(operation, callback);
+            lastEntry = entry;
+            return entry;
         } catch (BacklogFullException e) {
             log.fence("the log had no capacity for an operation on file " + operation.file() + ": " + e.getMessage());
             throw new FencedException(String.valueOf(e.getMessage()), e);

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.configuration;
 
 import io.quorummq.core.artemis.extension.BuiltInRouting;
+import io.quorummq.core.artemis.storage.DiskLimit;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import org.apache.activemq.artemis.core.config.Configuration;
@@ -9,8 +10,6 @@ import org.apache.activemq.artemis.core.server.JournalType;
 
 /** Applies QuorumMQ's disk and journal defaults to a {@code broker.xml} that does not specify these settings. */
 final class ArtemisDefaults {
-    static final long MIN_DISK_FREE_BYTES = 256L << 20;
-
     private static final int DISK_SCAN_MILLIS = 500;
     private static final int JOURNAL_POOL_FILES = 2;
     private static final int JOURNAL_COMPACT_MIN_FILES = 5;
@@ -35,7 +34,7 @@ final class ArtemisDefaults {
                 .setJournalPoolFiles(JOURNAL_POOL_FILES)
                 .setJournalCompactMinFiles(JOURNAL_COMPACT_MIN_FILES)
                 .setDiskScanPeriod(DISK_SCAN_MILLIS)
-                .setMinDiskFree(hasDiskShare ? -1 : MIN_DISK_FREE_BYTES)
+                .setMinDiskFree(hasDiskShare ? -1 : DiskLimit.DEFAULT_FREE_BYTES)
                 // Preserves the order of the file.
                 .setAcceptorConfigurations(new LinkedHashSet<>());
     }

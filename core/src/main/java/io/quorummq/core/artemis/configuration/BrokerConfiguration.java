@@ -470,7 +470,7 @@ public final class BrokerConfiguration {
      * that the file allows.
      */
     public long minDiskFreeBytes() {
-        return artemis.getMinDiskFree() > 0 ? artemis.getMinDiskFree() : ArtemisDefaults.MIN_DISK_FREE_BYTES;
+        return DiskLimit.of(artemis).nodeFreeBytes();
     }
 
     /**
@@ -478,7 +478,7 @@ public final class BrokerConfiguration {
      * into account.
      */
     public long requiredFreeBytes(long diskBytes) {
-        return Math.max(minDiskFreeBytes(), DiskLimit.of(artemis).requiredFreeBytes(diskBytes));
+        return DiskLimit.of(artemis).keptFreeBytes(() -> diskBytes);
     }
 
     /** Returns the size of each message journal file, in bytes. */

@@ -42,6 +42,7 @@ import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
 import io.quorummq.core.artemis.protocol.session.OpenWireTemporaryLookup;
 import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
 import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
+import io.quorummq.core.artemis.protocol.session.UploadMonitor;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.DelayTargets;
@@ -227,6 +228,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         server.answers(),
                         server.unreadable(),
                         server::transitDirectory),
+                new UploadMonitor(server, context, server.admission()),
                 new ForeignAddressGuard(server, security.owners()),
                 new LockOrderCheck(),
                 new ConfigurationReloader(server, context, configuration));
@@ -373,6 +375,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         new UnsupportedClassicFeatures().interceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
+        server.getServiceRegistry().addIncomingInterceptor(context.part(UploadMonitor.class));
         var unsafe = new UnsafeMessageInterceptor(new ConversionSizeLimit(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);

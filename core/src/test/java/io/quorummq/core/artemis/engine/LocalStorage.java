@@ -17,24 +17,8 @@ import org.apache.activemq.artemis.core.server.impl.FileLockNodeManager;
 public final class LocalStorage implements Storage {
     @Override
     public StorageManager storageManager(Engine engine) {
-        var server = engine.server();
-        var journals = new SettingsCheckingStorageManager(engine, engine.onCriticalError()) {
-            /**
-             * Commits synchronously, because Artemis' own journal would buffer the commit until something else
-             * is synced.
-             */
-            @Override
-            public void asyncCommit(long transaction) throws Exception {
-                commit(transaction);
-            }
-
-            /** Returns when the commit is on disk, as every storage implementation must. */
-            @Override
-            public void commitBindings(long transaction) throws Exception {
-                bindingsJournal.appendCommitRecord(transaction, true);
-            }
-        };
-        server.getCriticalAnalyzer().add(journals);
+        var journals = new Journals(engine);
+        engine.server().getCriticalAnalyzer().add(journals);
         return journals;
     }
 
@@ -53,5 +37,30 @@ public final class LocalStorage implements Storage {
     public NodeManager nodeManager(Engine engine, File directory) {
         var server = engine.server();
         return new FileLockNodeManager(directory, false, server.getConfiguration(), server.getScheduledPool());
+    }
+
+    private static final class Journals extends SettingsCheckingStorageManager implements SmallDisk.Owner {
+        private final SmallDisk disk = new SmallDisk(config.getLargeMessagesLocation());
+
+        Journals(Engine engine) {
+            super(engine, engine.onCriticalError());
+        }
+
+        @Override
+        public SmallDisk disk() {
+            return disk;
+        }
+
+        /** Commits synchronously, because Artemis' own journal would buffer the commit until something else is synced. */
+        @Override
+        public void asyncCommit(long transaction) throws Exception {
+            commit(transaction);
+        }
+
+        /** Returns when the commit is on disk, as every storage implementation must. */
+        @Override
+        public void commitBindings(long transaction) throws Exception {
+            bindingsJournal.appendCommitRecord(transaction, true);
+        }
     }
 }

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.outbox;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -18,6 +19,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.server.ActivateCallback;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -165,6 +168,11 @@ public final class OutboxEngine implements SendStep.Provider {
     /** Returns the size of the largest message that may pass between shards. */
     public long messageBytesMax() {
         return messageBytesMax;
+    }
+
+    /** Rejects a producer's message that is too large to pass to another shard. */
+    public void checkSize(SimpleString address, Message message) throws SendRejectedException {
+        routing.checkSize(address.toString(), message, false);
     }
 
     public OutboxControl control() {

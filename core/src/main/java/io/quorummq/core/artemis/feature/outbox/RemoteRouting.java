@@ -75,6 +75,15 @@ final class RemoteRouting implements SendStep {
         this.level = level;
     }
 
+    /** A dead letter has grown by its headers, and may have been sent without passing an outbox. */
+    void checkSize(String address, Message message, boolean isDeadLetter) throws SendRejectedException {
+        if (message.getWholeMessageSize() > (isDeadLetter ? messageBytesMax * 3 / 2 : messageBytesMax)) {
+            throw new SendRejectedException("the message to " + address + " has " + message.getWholeMessageSize()
+                    + " bytes; allowed for an address on another shard: " + messageBytesMax
+                    + ". Send it with a credential that has --near for this address");
+        }
+    }
+
     /** Makes the post office report {@link RemoteBindings}. */
     synchronized void install() {
         if (isInstalled) {
@@ -128,13 +137,7 @@ final class RemoteRouting implements SendStep {
                 throw new SendRejectedException(
                         "the queue name in " + address + ":: is empty; allowed: ADDRESS::QUEUE");
             }
-            // A dead letter has grown by its headers, and may have been sent without passing an outbox.
-            if (message.getWholeMessageSize() > messageBytesMax
-                    && (message.getWholeMessageSize() > messageBytesMax * 3 / 2 || !routing.isOfDeadLetter())) {
-                throw new SendRejectedException("the message to " + address + " has " + message.getWholeMessageSize()
-                        + " bytes; allowed for an address on another shard: " + messageBytesMax
-                        + ". Send it with a credential that has --near for this address");
-            }
+            checkSize(address, message, routing.isOfDeadLetter());
             var envelope = Envelope.of(message, context, isExtraCopy(message, routing), level);
             var outbox = reserveOutbox(address);
             outbox.store(envelope, clock.millis(), tx);

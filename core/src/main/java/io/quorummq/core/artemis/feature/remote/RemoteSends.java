@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
+import io.quorummq.core.queue.SendRules;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -31,6 +32,11 @@ public final class RemoteSends {
     /** Throws the error that the owner would report for a message, or without one for a new producer. */
     public void check(SendTarget.Key destination, @Nullable Message message) throws Exception {
         targets.check(client, destination, message);
+    }
+
+    /** Returns the limits of the owner's queue, if it has any and responds. */
+    public Optional<SendRules> rulesOf(SendTarget.Key destination) throws Exception {
+        return targets.rulesOf(client, destination);
     }
 
     /** Returns the owner's answer if an address or its queue is missing and cannot be created. */

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.memory.BoundedMap;
+import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
@@ -80,6 +81,10 @@ final class RemoteTargets {
         if (message != null) {
             copy.pending().incrementAndGet();
         }
+    }
+
+    Optional<SendRules> rulesOf(RemoteClient client, SendTarget.Key key) throws Exception {
+        return isOn(client) ? client.block(fetch(key)).target().rules() : Optional.empty();
     }
 
     /** Returns the target if it is missing and cannot be created. */

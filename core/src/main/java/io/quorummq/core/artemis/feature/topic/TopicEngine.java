@@ -107,6 +107,14 @@ public final class TopicEngine implements SendStep.Provider, QueueDependents, Ac
         }
     }
 
+    /** Throws {@code CmqException} if a subscribed queue would reject the message. */
+    public void checkSubscribers(SimpleString topic, Message message, @Nullable RoutingType kind)
+            throws ActiveMQException {
+        if (subscribers.hasSubscriptions(topic, kind)) {
+            subscribers.requireCapacity(topic, List.of(message));
+        }
+    }
+
     /** Returns the CMQ subscriptions of all topics in no particular order. */
     public Stream<Subscription> all() {
         return subscriptions.all();

@@ -82,6 +82,9 @@ public final class CopyableAmqpMessage extends AMQPLargeMessage {
         copy.setDurable(isDurable());
         var skipped = new AtomicInteger();
         try {
+            if (getStorageManager() instanceof MessageCopier.Space space) {
+                space.beginCopy(this, copy);
+            }
             var head = isMove ? newHeaderWithoutExpiry(skipped) : null;
             getLargeBody().copyInto(copy, head, skipped.get());
             copy.releaseResources(true, true);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.extension.DiscardedBody;
 import io.quorummq.core.artemis.message.OpenWire;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -8,6 +9,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
@@ -57,7 +59,15 @@ public final class IncomingBody {
             return router.route(CopyableAmqpMessage.adopt(head));
         }
 
-        return routeAsLarge(session.getStorageManager(), head, file -> BodyEncoder.encode(file, content), router);
+        try {
+            return routeAsLarge(session.getStorageManager(), head, file -> BodyEncoder.encode(file, content), router);
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof ActiveMQAddressFullException diskFull)) {
+                throw e;
+            }
+            DiscardedBody.mark(head, diskFull);
+            return router.route(head);
+        }
     }
 
     /** Writes the body to the file of a new large message, and passes that to the router. */

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
@@ -21,10 +22,27 @@ import org.jspecify.annotations.Nullable;
  * properties.
  */
 public final class MessageCopier {
+    /** Implemented by a storage manager that limits the disk space of large messages. */
+    public interface Space {
+        /** Throws {@code ActiveMQAddressFullException} if the disk has no room for a copy of the message. */
+        void requireSpaceForCopy(LargeServerMessage original) throws ActiveMQException;
+
+        /** Checks the same, and applies the limit for copies to a new message instead of the stricter one for producers. */
+        void beginCopy(LargeServerMessage original, LargeServerMessage copy) throws ActiveMQException;
+    }
+
     private MessageCopier() {}
+
+    /** Throws if the disk has no room for a copy. {@code Message.copy} would only return null, without the reason. */
+    public static void requireSpace(Message original) throws ActiveMQException {
+        if (original instanceof LargeServerMessage large && large.getStorageManager() instanceof Space space) {
+            space.requireSpaceForCopy(large);
+        }
+    }
 
     /** Returns a copy that expires when the original does. */
     public static Message copy(Message original, long id) throws ActiveMQException {
+        requireSpace(original);
         var copy = complete(original, original.copy(id));
         if (copy instanceof AMQPMessage amqp) {
             // A time to live would otherwise start again.
@@ -35,6 +53,7 @@ public final class MessageCopier {
 
     /** Works like {@link #copy}, but a large AMQP message also loses its expiry, as a dead letter must. */
     public static Message copyForMove(Message original, long id) throws ActiveMQException {
+        requireSpace(original);
         var copy = complete(original, original.copy(id, true));
         return copy instanceof AMQPLargeMessage large ? large.setExpiration(0) : copy;
     }

@@ -6,22 +6,17 @@ import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
-import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPMessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.MessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonAbstractReceiver;
 import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
-import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
-import org.apache.qpid.proton.amqp.transaction.TransactionalState;
 import org.apache.qpid.proton.codec.AMQPDefinedTypes;
 import org.apache.qpid.proton.codec.CompositeReadableBuffer;
 import org.apache.qpid.proton.codec.DecoderImpl;
 import org.apache.qpid.proton.codec.EncoderImpl;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.apache.qpid.proton.engine.Delivery;
-import org.apache.qpid.proton.engine.Receiver;
 import org.apache.qpid.proton.engine.impl.DeliveryImpl;
 import org.jspecify.annotations.Nullable;
 
@@ -69,14 +64,14 @@ final class IncomingTransferValidator {
                 return selected;
             }
         } catch (UnsafeEncodingException e) {
-            return new RejectingReader(
+            return new RejectedTransfer(
                     link, UnsafeMessageInterceptor.rejection(String.valueOf(e.getMessage())), closeReader);
         }
         if (delivery.available() <= HEAD_BYTES_MAX) {
             return null;
         }
         var reason = "the annotations and properties are too large; allowed: up to " + HEAD_BYTES_MAX + " bytes";
-        return new RejectingReader(link, UnsafeMessageInterceptor.rejection(reason), closeReader);
+        return new RejectedTransfer(link, UnsafeMessageInterceptor.rejection(reason), closeReader);
     }
 
     /** During a rolling upgrade, a node that has only Proton's decoder can become the leader. */
@@ -108,41 +103,5 @@ final class IncomingTransferValidator {
     private static ReadableBuffer received(Delivery delivery) {
         var received = (CompositeReadableBuffer) ArtemisFields.PROTON_DELIVERY_DATA.get((DeliveryImpl) delivery);
         return received == null ? ReadableBuffer.ByteBufferReader.allocate(0) : received.duplicate();
-    }
-
-    /** A reader that discards a message and rejects it after its last frame. The link stays open. */
-    private record RejectingReader(ProtonAbstractReceiver link, ActiveMQException error, Runnable closeReader)
-            implements MessageReader {
-        @Override
-        public @Nullable Message readBytes(Delivery delivery) throws Exception {
-            var receiver = (Receiver) delivery.getLink();
-            receiver.recv();
-            if (!delivery.isPartial()) {
-                receiver.advance();
-                closeReader.run();
-                if (delivery.getRemoteState() instanceof TransactionalState state) {
-                    link.getSessionContext()
-                            .getSessionSPI()
-                            .getTransaction(state.getTxnId(), false)
-                            .markAsRollbackOnly(error);
-                }
-                link.incrementSettle();
-                link.deliveryFailed(delivery, receiver, error);
-            }
-            return null;
-        }
-
-        @Override
-        public MessageReader open() {
-            return this;
-        }
-
-        @Override
-        public void close() {}
-
-        @Override
-        public @Nullable DeliveryAnnotations getDeliveryAnnotations() {
-            return null;
-        }
     }
 }

@@ -2,7 +2,11 @@
 package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.artemis.message.convert.CopyableAmqpMessage;
-import java.util.concurrent.atomic.AtomicReference;
+import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
+import io.quorummq.core.artemis.storage.upload.BodyClaim;
+import io.quorummq.core.artemis.storage.upload.Upload;
+import java.util.function.Function;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
@@ -26,55 +30,94 @@ final class LargeTransferReader implements MessageReader {
 
     private final ProtonAbstractReceiver link;
     private final AMQPSessionCallback session;
-    /** The message whose file this reader still owns. Only tasks on the session's executor take it away. */
-    private final AtomicReference<@Nullable AMQPLargeMessage> incomplete = new AtomicReference<>();
+    private final Function<AMQPLargeMessage, Upload> uploads;
+    private final Runnable closeReader;
 
-    private boolean isStarted;
+    // Used only on the connection's thread.
+    private @Nullable Body body;
+    private @Nullable RejectedTransfer rejected;
+    private boolean hasLastFrame;
+    private boolean isClosed;
 
-    LargeTransferReader(ProtonAbstractReceiver link) {
+    private record Body(AMQPLargeMessage message, Upload upload) {}
+
+    LargeTransferReader(ProtonAbstractReceiver link, Function<AMQPLargeMessage, Upload> uploads, Runnable closeReader) {
         this.link = link;
         this.session = link.getSessionContext().getSessionSPI();
+        this.uploads = uploads;
+        this.closeReader = closeReader;
     }
 
     /** Always returns null: the frames are written on the session's executor, which reports the complete message. */
     @Override
     public @Nullable Message readBytes(Delivery delivery) throws Exception {
-        var bytes = ((Receiver) delivery.getLink()).recv();
-        if (!isStarted) {
-            incomplete.set(create(delivery, bytes));
-            isStarted = true;
+        if (rejected != null) {
+            return rejected.readBytes(delivery);
         }
+        if (hasLastFrame) {
+            return null; // The producer has only settled or updated the delivery.
+        }
+        var bytes = ((Receiver) delivery.getLink()).recv();
+        var target = body == null ? begin(delivery, bytes) : body;
+        body = target;
         var isLast = !delivery.isPartial();
+        hasLastFrame = isLast;
         link.getConnection().disableAutoRead();
-        session.execute(() -> write(delivery, bytes, isLast));
+        session.execute(() -> write(target, delivery, bytes, isLast));
         return null;
     }
 
-    private AMQPLargeMessage create(Delivery delivery, ReadableBuffer firstBytes) throws Exception {
+    private Body begin(Delivery delivery, ReadableBuffer firstBytes) throws Exception {
         var storage = session.getStorageManager();
         var message = new CopyableAmqpMessage(
                 storage.generateID(), delivery.getMessageFormat(), session.getCoreMessageObjectPools(), storage);
         message.parseHeader(firstBytes);
         storage.onLargeMessageCreate(message.getMessageID(), message);
-        return message;
+        return new Body(message, uploads.apply(message));
     }
 
-    private void write(Delivery delivery, ReadableBuffer bytes, boolean isLast) {
+    private void write(Body target, Delivery delivery, ReadableBuffer bytes, boolean isLast) {
         var connection = link.getConnection();
+        var message = target.message();
         try {
-            var message = incomplete.get();
-            if (message != null) {
-                message.addBytes(bytes);
-                if (isLast) {
-                    message.releaseResources(connection.isLargeMessageSync(), true);
-                    incomplete.set(null);
-                    connection.runNow(() -> link.onMessageComplete(delivery, message, null));
-                }
+            target.upload().append(bytes.remaining(), () -> message.addBytes(bytes));
+            var rejection = isLast ? target.upload().finish() : target.upload().rejection();
+            if (rejection != null) {
+                connection.runNow(() -> reject(delivery, rejection));
+            } else if (isLast) {
+                message.releaseResources(connection.isLargeMessageSync(), true);
+                connection.runNow(() -> complete(delivery, message));
             }
         } catch (Exception | Error e) {
             link.onExceptionWhileReading(e);
         } finally {
             connection.runNow(connection::enableAutoRead);
+        }
+    }
+
+    private void reject(Delivery delivery, ActiveMQException reason) {
+        if (isClosed || rejected != null) {
+            return;
+        }
+        rejected = new RejectedTransfer(link, reason, closeReader);
+        try {
+            rejected.readBytes(delivery);
+        } catch (Exception e) {
+            link.onExceptionWhileReading(e);
+        }
+    }
+
+    /** Artemis rejects some messages before the session has them, and leaves their files behind. */
+    private void complete(Delivery delivery, AMQPLargeMessage message) {
+        var claim = BodyClaim.offer(message);
+        try {
+            link.onMessageComplete(delivery, message, null);
+        } finally {
+            cleanUp(() -> {
+                if (!claim.isTaken()) {
+                    UnstoredMessages.deleteBody(message);
+                }
+            });
         }
     }
 
@@ -86,30 +129,18 @@ final class LargeTransferReader implements MessageReader {
     /** Deletes the file if the message was aborted or its link has closed. */
     @Override
     public void close() {
-        if (incomplete.get() != null) {
-            try {
-                session.execute(this::deleteIncomplete);
-            } catch (RuntimeException e) {
-                LOG.debug("Leaving the file of an incomplete large message to the next start", e);
-            }
+        isClosed = true;
+        var unfinished = body;
+        if (unfinished != null) {
+            cleanUp(() -> unfinished.upload().abandon("its transfer has ended"));
         }
     }
 
-    private void deleteIncomplete() {
-        var message = incomplete.getAndSet(null);
-        if (message != null) {
-            deleteFile(message);
-        }
-    }
-
-    static void deleteFile(AMQPLargeMessage message) {
+    private void cleanUp(Runnable task) {
         try {
-            message.deleteFile();
-        } catch (Exception e) {
-            LOG.warn(
-                    "Failed to delete the file of incomplete large message {}. Will retry at the next start.",
-                    message.getMessageID(),
-                    e);
+            session.execute(task);
+        } catch (RuntimeException e) {
+            LOG.debug("Leaving the file of a large message that was not stored to the next start", e);
         }
     }
 

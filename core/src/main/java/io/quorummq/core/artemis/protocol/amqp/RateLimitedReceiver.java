@@ -9,12 +9,15 @@ import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.upload.Upload;
+import io.quorummq.core.artemis.storage.upload.Uploads;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
@@ -40,6 +43,7 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
     private final @Nullable AmqpInput input;
     private long lastBytes = Long.MAX_VALUE;
     private boolean isWaiting;
+    private @Nullable ServerSession session;
 
     /** The pre-settled message that Artemis is checking before it passes it to the session. */
     private @Nullable Message unconfirmed;
@@ -67,7 +71,30 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
         }
         var reader = IncomingTransferValidator.reader(
                 this, delivery, super.trySelectMessageReader(link, delivery), level, this::closeCurrentReader);
-        return reader instanceof AMQPLargeMessageReader ? new LargeTransferReader(this) : reader;
+        return reader instanceof AMQPLargeMessageReader
+                ? new LargeTransferReader(this, this::beginUpload, this::closeCurrentReader)
+                : reader;
+    }
+
+    private Upload beginUpload(AMQPLargeMessage message) {
+        if (session == null) {
+            // Artemis has no accessor for the session of a link, but both have the same operation context.
+            var client = connection.getConnectionCallback().getProtonConnectionDelegate();
+            session = protonSession.getServer().getSessions(client.getID().toString()).stream()
+                    .filter(candidate -> candidate.getSessionContext() == sessionSPI.getSessionContext())
+                    .findAny()
+                    .orElseThrow(() -> new IllegalStateException("the session of the link has closed"));
+        }
+        return policy.uploads().begin(session, message, () -> destinationOf(message));
+    }
+
+    private Uploads.Destination destinationOf(Message message) {
+        var target = isAnonymousRelay() ? message.getAddressSimpleString() : address;
+        try {
+            return new Uploads.Destination(target, super.deduceRoutingType(message));
+        } catch (RuntimeException malformed) {
+            return new Uploads.Destination(target, null);
+        }
     }
 
     @Override
@@ -93,7 +120,7 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
         }
     }
 
-    private static boolean isUnconfirmed(Delivery delivery) {
+    static boolean isUnconfirmed(Delivery delivery) {
         return delivery.remotelySettled() && !(delivery.getRemoteState() instanceof TransactionalState);
     }
 
@@ -140,11 +167,8 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
             }
             return decided;
         } catch (RuntimeException malformed) {
-            // Artemis rejects the message, but settles it without having counted it, and leaves its file behind.
+            // Artemis rejects the message, but settles it without having counted it.
             incrementSettle();
-            if (message instanceof AMQPLargeMessage large) {
-                sessionSPI.execute(() -> LargeTransferReader.deleteFile(large));
-            }
             throw malformed;
         }
     }

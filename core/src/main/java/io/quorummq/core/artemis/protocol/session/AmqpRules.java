@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.storage.upload.BodyClaim;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 
 /** The special cases of AMQP, whose clients expect the error {@code amqp:not-found} for a missing destination. */
@@ -10,6 +12,11 @@ final class AmqpRules implements ProtocolRules {
     @Override
     public AutoCreateResult rejectAutoCreate(ActiveMQException notFound) {
         return AutoCreateResult.NOT_FOUND;
+    }
+
+    @Override
+    public void beforeSend(Message message) {
+        BodyClaim.take(message);
     }
 
     @Override

@@ -89,6 +89,10 @@ public final class ClientAdmission {
         return context.part(ResourceLimitEngine.class);
     }
 
+    UploadMonitor uploads() {
+        return context.part(UploadMonitor.class);
+    }
+
     RemoteEngine remote() {
         return context.part(RemoteEngine.class);
     }

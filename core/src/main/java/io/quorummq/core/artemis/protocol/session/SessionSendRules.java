@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.extension.DiscardedBody;
 import io.quorummq.core.artemis.feature.half.JmsHalfMessageHandler;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
 import io.quorummq.core.artemis.feature.remote.RemoteSends;
@@ -70,6 +71,17 @@ record SessionSendRules(
         });
     }
 
+    /** Discards a message that was sent in a failed transaction. */
+    RoutingStatus discard(Message message, LimitExceededException reason) throws Exception {
+        if (message instanceof LargeServerMessage large) {
+            large.deleteFile();
+        }
+        if (shardRules.protocol().rejectsSendsInFailedTransaction()) {
+            throw usage.connection().reportToClient(reason);
+        }
+        return RoutingStatus.OK;
+    }
+
     private RoutingStatus admitAndRoute(
             @Nullable Transaction tx,
             @Nullable SimpleString address,
@@ -110,6 +122,10 @@ record SessionSendRules(
     private Optional<SimpleString> admit(
             @Nullable Transaction tx, @Nullable SimpleString address, RoutingType routing, Message message)
             throws Exception {
+        var discarded = DiscardedBody.reasonOf(message);
+        if (discarded != null) {
+            throw reject(tx, message, discarded);
+        }
         var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
         if (named == null) {
             throw ActiveMQMessageBundle.BUNDLE.noAddress();

@@ -45,7 +45,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.AddressQueryResult;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
-import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.core.server.RoutingContext;
@@ -455,6 +454,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public void removeProducer(String name) {
         usage.removeLink(name);
+        admission.uploads().onProducerClosed(this);
         super.removeProducer(name);
     }
 
@@ -535,20 +535,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         return open.perform(() -> {
             var failure = open.failure();
             return failure.isPresent()
-                    ? discard(message, failure.get())
+                    ? sendRules.discard(message, failure.get())
                     : route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
         });
-    }
-
-    /** Discards a message that was sent in a failed transaction. */
-    private RoutingStatus discard(Message message, LimitExceededException reason) throws Exception {
-        if (message instanceof LargeServerMessage large) {
-            large.deleteFile();
-        }
-        if (protocol.rejectsSendsInFailedTransaction()) {
-            throw usage.connection().reportToClient(reason);
-        }
-        return RoutingStatus.OK;
     }
 
     private RoutingStatus route(

@@ -41,8 +41,9 @@ public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerB
                     return invoke(method, divert, arguments);
                 }
                 // A divert to the message's own address routes it without a copy.
-                if (message instanceof AMQPLargeMessage && !forwardsTo(divert, context.getAddress(message))) {
-                    arguments[0] = withCopier(message);
+                if (message.isLargeMessage() && !forwardsTo(divert, context.getAddress(message))) {
+                    MessageCopier.requireSpace(message);
+                    arguments[0] = message instanceof AMQPLargeMessage ? withCopier(message) : message;
                 }
                 return invoke(
                         method, withRouter(divert, MessageRouter.of(server).routingOf(message, context)), arguments);

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.send;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.extension.Confirmation;
+import io.quorummq.core.artemis.extension.DiscardedBody;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
@@ -113,6 +114,7 @@ public record RejectedSends(ActiveMQServer server, ServerSession session, SendPo
         var address = CompositeAddress.extractAddressName(destination);
         var queue = CompositeAddress.extractQueueName(destination);
         if (isForPermissionOrCapacity(rejection)
+                || DiscardedBody.reasonOf(message) != null
                 || server.getPagingManager().isDiskFull()
                 || InternalQueues.of(queue).isPresent()
                 || MessageProbe.faultOf(message).isPresent()) {

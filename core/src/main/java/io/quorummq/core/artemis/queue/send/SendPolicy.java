@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.storage.DiskLimit;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.upload.Uploads;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.tenant.Quota;
@@ -39,6 +40,11 @@ public final class SendPolicy {
 
     public SendLimits limits() {
         return limits;
+    }
+
+    /** Returns the part that applies the limits to a large message while it arrives. */
+    public Uploads uploads() {
+        return context.part(Uploads.class);
     }
 
     /** Runs the steps of the path in order, and throws the error of the first one that rejects the send. */

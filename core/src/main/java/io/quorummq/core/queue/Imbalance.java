@@ -7,8 +7,9 @@ import io.quorummq.core.management.QueueBalance;
 public record Imbalance(String queue, QueueBalance balance, State state) {
     /** The meaning of the difference. */
     public enum State {
-        /** The numbers have changed recently, so messages may only be between two states. */
+        /** The difference is not confirmed, so messages may only be between two states. */
         CHANGING,
+        /** The queue has too few messages, or a negative count. */
         MISSING,
         SURPLUS
     }

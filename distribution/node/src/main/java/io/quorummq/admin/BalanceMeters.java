@@ -30,7 +30,7 @@ final class BalanceMeters implements PerShardMeters.Group {
         this.labels = labels;
         unbalanced = MultiGauge.builder("quorummq.unbalanced.queues")
                 .description(
-                        "Queues whose message balance does not add up: missing or surplus if it has been the same for a minute, otherwise changing")
+                        "Queues whose message balance does not add up: missing or surplus if the difference has lasted a minute, otherwise changing; a negative count is missing")
                 .tags(labels)
                 .register(registry);
     }

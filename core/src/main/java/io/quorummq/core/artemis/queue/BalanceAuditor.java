@@ -3,36 +3,40 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.queue.balance.BalancedQueue;
+import io.quorummq.core.artemis.queue.balance.Discrepancy;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.management.QueueBalance;
 import io.quorummq.core.queue.Imbalance;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.postoffice.PostOffice;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.utils.actors.ProcessorBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the balances of an engine's queues on request, and finds those that do not add up. */
+/**
+ * Reads the balances of an engine's queues on request, and finds those that do not add up. A busy queue rarely adds up
+ * at an arbitrary moment, so a queue that shows a difference is then sampled in the background until that is refuted.
+ * It never takes a queue's monitor.
+ */
 public final class BalanceAuditor {
     private static final Logger LOG = LoggerFactory.getLogger(BalanceAuditor.class);
-
-    /** No message takes this long between two states, so a difference in an unchanged balance is real. */
-    private static final Duration SETTLED = Duration.ofMinutes(1);
+    private static final Duration SAMPLE_PERIOD = Duration.ofMillis(100);
 
     private final ActiveMQServer server;
     private final EngineContext context;
     private final LogLimiter warnings;
-    private Map<Long, Observation> unbalanced = Map.of();
-
-    private record Observation(QueueBalance balance, long sinceMillis) {}
+    private final IdentityHashMap<Queue, Discrepancy> suspects = new IdentityHashMap<>();
+    private boolean isSampling;
 
     public BalanceAuditor(ActiveMQServer server, EngineContext context) {
         this.server = server;
@@ -42,26 +46,25 @@ public final class BalanceAuditor {
 
     /** Returns the balance of a queue, unless its stored messages are still being counted. */
     public static Optional<QueueBalance> balanceOf(Queue queue, EngineContext context) {
-        return queue instanceof BalancedQueue balanced && !new ProvisionalCounts(context).isCounting(queue)
-                ? Optional.of(balanced.ledger()
-                        .balance(context.part(DelayEngine.class).found(queue.getID())))
-                : Optional.empty();
+        if (!(queue instanceof BalancedQueue balanced) || new ProvisionalCounts(context).isCounting(queue)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                balanced.ledger().balance(context.part(DelayEngine.class).found(queue.getID())));
     }
 
-    /** Checks all loaded queues, including internal ones, and compares each difference with that of the previous call. */
+    /** Checks all loaded queues, including internal ones. */
     public synchronized List<Imbalance> imbalances() {
-        var observed = new HashMap<Long, Observation>();
         var imbalances = new ArrayList<Imbalance>();
         for (var queue : context.queues().deferred().ignoreInLists(this::queues)) {
-            balanceOf(queue, context).filter(balance -> isWrong(queue, balance)).ifPresent(balance -> {
-                var last = unbalanced.get(queue.getID());
-                var observation =
-                        last != null && last.balance().equals(balance) ? last : new Observation(balance, context.now());
-                observed.put(queue.getID(), observation);
-                imbalances.add(new Imbalance(queue.getName().toString(), balance, judge(queue, observation)));
-            });
+            var isWrongNow = sample(queue);
+            var found = suspects.get(queue);
+            if (found != null && (isWrongNow || found.state() != Imbalance.State.CHANGING)) {
+                imbalances.add(new Imbalance(queue.getName().toString(), found.balance(), found.state()));
+            }
         }
-        unbalanced = observed;
+        imbalances.forEach(this::warn);
+        scheduleSamples();
         return imbalances;
     }
 
@@ -74,26 +77,66 @@ public final class BalanceAuditor {
                 .toList();
     }
 
-    /** A non-destructive queue counts a message once more for each consumer that holds, expires or rejects it. */
-    private static boolean isWrong(Queue queue, QueueBalance balance) {
-        return queue.isNonDestructive() ? balance.missing() > 0 : balance.missing() != 0;
+    /** Reads the balance of a queue as evidence, and returns whether it shows a difference. */
+    private boolean sample(Queue queue) {
+        var transit = queue instanceof GateQueue gate ? gate.transit() : null;
+        var mark = transit == null ? 0 : transit.mark();
+        var wasIdle = isIdle(queue);
+        var balance = balanceOf(queue, context).orElse(null);
+        if (balance == null) {
+            return false;
+        }
+        var isAtRest = wasIdle && isIdle(queue) && (transit == null || !transit.hasMovedSince(mark));
+        var shortfall = shortfall(queue, balance);
+        var discrepancy = suspects.get(queue);
+        if (discrepancy != null) {
+            discrepancy.observe(balance, shortfall, isAtRest, context.now());
+        }
+        if (discrepancy == null || discrepancy.isRefuted()) {
+            suspects.compute(queue, (same, refuted) -> shortfall == 0 ? null : new Discrepancy(balance, context.now()));
+        }
+        return shortfall != 0;
     }
 
-    private Imbalance.State judge(Queue queue, Observation observation) {
-        if (context.now() - observation.sinceMillis() < SETTLED.toMillis()) {
-            return Imbalance.State.CHANGING;
+    /** Arrivals, deliveries and expiries pass through the queue's executor, and are miscounted while they wait for it. */
+    private static boolean isIdle(Queue queue) {
+        return !(queue.getExecutor() instanceof ProcessorBase<?> executor)
+                || (executor.remaining() == 0 && executor.isFlushed());
+    }
+
+    private static long shortfall(Queue queue, QueueBalance balance) {
+        // A non-destructive queue counts a message once more for each consumer that holds, expires or rejects it.
+        var missing = queue.isNonDestructive() ? Math.max(0, balance.missing()) : balance.missing();
+        // A negative count is too low, even if another term is wrong by as much.
+        return balance.held() < 0 ? Math.max(missing, -balance.held()) : missing;
+    }
+
+    private void scheduleSamples() {
+        if (!isSampling && !suspects.isEmpty()) {
+            try {
+                BackgroundTasks.after(server.getScheduledPool(), SAMPLE_PERIOD, this::sampleSuspects);
+                isSampling = true;
+            } catch (RejectedExecutionException stopping) {
+                suspects.clear();
+            }
         }
-        var missing = observation.balance().missing();
-        var state = missing > 0 ? Imbalance.State.MISSING : Imbalance.State.SURPLUS;
-        if (warnings.allows(state)) {
+    }
+
+    private synchronized void sampleSuspects() {
+        isSampling = false;
+        suspects.keySet().removeIf(queue -> ((BalancedQueue) queue).ledger().isQueueDeleted());
+        List.copyOf(suspects.keySet()).forEach(this::sample);
+        scheduleSamples();
+    }
+
+    private void warn(Imbalance imbalance) {
+        if (imbalance.state() != Imbalance.State.CHANGING && warnings.allows(imbalance.state())) {
             LOG.warn(
-                    "Queue {} holds {} messages {} than its balance requires: {}. Please report this as a bug."
+                    "Queue {} holds {} messages than its balance requires: {}. Please report this as a bug."
                             + " The next leader loads the stored messages again.",
-                    queue.getName(),
-                    Math.abs(missing),
-                    missing > 0 ? "fewer" : "more",
-                    observation.balance());
+                    imbalance.queue(),
+                    imbalance.state() == Imbalance.State.MISSING ? "fewer" : "more",
+                    imbalance.balance());
         }
-        return state;
     }
 }

@@ -25,6 +25,11 @@ public interface BalancedQueue extends Queue, PagingObserver {
     }
 
     @Override
+    default void storingAcknowledgement(Transaction tx) {
+        ledger().leavingPage(tx);
+    }
+
+    @Override
     default void acknowledgedByMirror(Transaction tx) {
         ledger().left(MessageEnd.REMOVED_AT_SOURCE, 1, tx);
     }

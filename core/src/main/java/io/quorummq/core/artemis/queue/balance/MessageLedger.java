@@ -11,6 +11,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperation;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,16 @@ public final class MessageLedger {
 
     /** The IDs of the copies that are on their way from a delay bucket. */
     private final Set<Long> returning = ConcurrentHashMap.newKeySet();
+
+    /** The paged messages that have left, but that the count of the pages includes until that is durable. */
+    private final AtomicLong leavingPages = new AtomicLong();
+
+    private final TransactionOperation leftPage = new TransactionOperationAbstract() {
+        @Override
+        public void afterCommit(Transaction committed) {
+            leavingPages.decrementAndGet();
+        }
+    };
 
     private volatile boolean isDeleted;
 
@@ -86,6 +97,11 @@ public final class MessageLedger {
         }
     }
 
+    void leavingPage(Transaction tx) {
+        leavingPages.incrementAndGet();
+        tx.addOperation(leftPage);
+    }
+
     /** Counts and traces a message that ends in a delay bucket. */
     public void leftBucket(MessageEnd end, Message message) {
         left(end, 1, null);
@@ -112,9 +128,14 @@ public final class MessageLedger {
         isDeleted = true;
     }
 
+    public boolean isQueueDeleted() {
+        return isDeleted;
+    }
+
     /** Returns the balance, given the number of the queue's messages that the engine has found in delay buckets. */
     public QueueBalance balance(long foundInBuckets) {
-        return new QueueBalance(initial.get() + foundInBuckets, entered.get(), left.snapshot(), queue.heldCount());
+        return new QueueBalance(
+                initial.get() + foundInBuckets, entered.get(), left.snapshot(), queue.heldCount() - leavingPages.get());
     }
 
     private record Departures(MessageLedger ledger, MessageEnd end) implements PendingCounts.Counter {

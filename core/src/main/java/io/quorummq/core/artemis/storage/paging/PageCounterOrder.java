@@ -49,6 +49,9 @@ public final class PageCounterOrder {
             @Override
             public void ack(PagedReference ref) throws Exception {
                 var tx = new TransactionImpl(storage);
+                if (getQueue() instanceof PagingObserver observer) {
+                    observer.storingAcknowledgement(tx);
+                }
                 ackTx(tx, ref);
                 tx.commit();
             }

@@ -12,6 +12,9 @@ public interface PagingObserver {
     /** Reports a message that is being written to a page, and that counts once its transaction commits. */
     void paged(long messageId, @Nullable Transaction tx);
 
+    /** Reports an acknowledgement that had no transaction, but lowers the count of the pages only when this one commits. */
+    void storingAcknowledgement(Transaction tx);
+
     /** Reports an acknowledgement from the source of a mirror, which Artemis applies directly to a page. */
     void acknowledgedByMirror(Transaction tx);
 }

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
@@ -257,6 +258,63 @@ final class BalanceTest {
     }
 
     @Test
+    void catchesNegativeCountThatAddsUp() throws Exception {
+        engine.gate().getPageSubscription().notEmpty();
+        engine.gate().getPageSubscription().getCounter().increment(null, -1, 0);
+        engine.gate().ledger().left(MessageEnd.ACKNOWLEDGED, 1, null);
+        awaitBalance(new QueueBalance(0, 0, Map.of(MessageEnd.ACKNOWLEDGED, 1L), -1));
+
+        assertThatThrownBy(() -> BalanceCheck.verify(engine.broker(), Duration.ofMillis(50)))
+                .hasMessageContaining("held=-1");
+        skip(Duration.ofMinutes(1));
+        awaitMissing();
+    }
+
+    @Test
+    void arrivalsThatAlwaysWaitForTheQueueAreNotMissing() throws Exception {
+        var release = new CompletableFuture<Void>();
+        engine.gate().getExecutor().execute(release::join);
+        try {
+            for (var minute = 0; minute < 3; minute++) {
+                engine.send("waiting");
+                await().until(() -> balance().missing() > 0);
+                for (var sample = 0; sample < 200; sample++) {
+                    assertThat(engine.broker().imbalances())
+                            .map(Imbalance::state)
+                            .containsExactly(Imbalance.State.CHANGING);
+                }
+                skipped.updateAndGet(Duration.ofMinutes(1)::plus);
+            }
+        } finally {
+            release.complete(null);
+        }
+        BalanceCheck.verify(engine.broker());
+    }
+
+    /** A busy queue always has such acknowledgements, which would make up for a lost message. */
+    @Test
+    void acknowledgementOfAPagedMessageAddsUpBeforeItIsDurable() throws Exception {
+        engine.gate().getPagingStore().startPaging();
+        var ref = engine.gate().removeReferenceWithID(sendOne());
+        var storage = engine.server().getStorageManager();
+        var writes = storage.newContext(Runnable::run);
+        writes.storeLineUp();
+        storage.setContext(writes);
+        try {
+            RemovalReasons.state(ref, MessageEnd.ACKNOWLEDGED);
+            engine.gate().acknowledge(null, ref, AckReason.NORMAL, null, false);
+        } finally {
+            storage.clearContext();
+        }
+        var acknowledged = new QueueBalance(0, 1, Map.of(MessageEnd.ACKNOWLEDGED, 1L), 0);
+        assertThat(balance()).isEqualTo(acknowledged);
+
+        writes.done();
+        await().until(() -> engine.gate().getMessageCount() == 0);
+        awaitBalance(acknowledged);
+    }
+
+    @Test
     void manualListsEveryEnd() throws Exception {
         var page = Files.readString(Path.of("../docs/concepts/guarantees.md"));
 
@@ -288,7 +346,22 @@ final class BalanceTest {
         assertThat(engine.broker().imbalances()).map(Imbalance::state).containsExactly(Imbalance.State.CHANGING);
 
         skip(Duration.ofMinutes(1));
-        assertThat(engine.broker().imbalances()).map(Imbalance::state).containsExactly(Imbalance.State.MISSING);
+        awaitMissing();
+    }
+
+    private void awaitMissing() {
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(1))
+                .untilAsserted(() -> assertThat(engine.broker().imbalances())
+                        .map(Imbalance::state)
+                        .containsExactly(Imbalance.State.MISSING));
+    }
+
+    private QueueBalance balance() {
+        return engine.broker()
+                .inventory(TestEngine.CREDENTIAL.secretId())
+                .balance("orders")
+                .orElseThrow();
     }
 
     private static QueueAttributes enabled(QueueAttribute flag, QueueAttributes attributes) {

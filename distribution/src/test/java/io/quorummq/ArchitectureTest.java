@@ -23,7 +23,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
-import io.quorummq.core.artemis.queue.routing.QueuePostOffice;
 import io.quorummq.core.reflect.PrivateField;
 import io.quorummq.node.Node;
 import io.quorummq.replication.identity.MemberIdentity;
@@ -42,8 +41,6 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.postoffice.Bindings;
 import org.apache.activemq.artemis.core.postoffice.PostOffice;
 import org.apache.activemq.artemis.core.server.Bindable;
-import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
-import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -247,7 +244,7 @@ final class ArchitectureTest {
     void onlyTheRouterRoutes() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(MessageRouter.class, QueuePostOffice.class)
+                .doNotBelongToAnyOf(MessageRouter.class)
                 .should()
                 .accessTargetWhere(targetOwner(assignableTo(PostOffice.class)
                                 .or(assignableTo(Bindings.class))
@@ -258,26 +255,6 @@ final class ArchitectureTest {
                                 "of another class",
                                 access -> !access.getTargetOwner().equals(access.getOriginOwner()))))
                 .check(product);
-    }
-
-    /** An inherited method would work on an empty post office. */
-    @Test
-    void postOfficeOfQueuesOverridesAllThatTheyCall() {
-        var queues = Stream.of(QueueImpl.class, LastValueQueue.class)
-                .flatMap(queue -> Stream.of(queue.getNestMembers()))
-                .toArray(Class<?>[]::new);
-        var called = new ClassFileImporter()
-                .importClasses(queues).stream()
-                        .flatMap(queue -> queue.getMethodCallsFromSelf().stream())
-                        .filter(call -> call.getTargetOwner().isEquivalentTo(PostOffice.class))
-                        .map(call -> call.getTarget()
-                                .getFullName()
-                                .replace(PostOffice.class.getName(), QueuePostOffice.class.getName()))
-                        .toList();
-
-        assertThat(product.get(QueuePostOffice.class).getMethods())
-                .extracting(method -> method.getFullName())
-                .containsAll(called);
     }
 
     @Test

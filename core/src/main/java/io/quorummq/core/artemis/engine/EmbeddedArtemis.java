@@ -48,7 +48,6 @@ import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.DelayTargets;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.ExclusiveConsumers;
-import io.quorummq.core.artemis.queue.ExpiryScanPlugin;
 import io.quorummq.core.artemis.queue.MessageGroupLimit;
 import io.quorummq.core.artemis.queue.SeenEngine;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
@@ -274,7 +273,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new QueueOwnershipPolicy(server),
                 new DeletionRules(server),
                 new InternalQueueGuard(),
-                new ExpiryScanPlugin(InstantSource.system()),
                 server.unreadable(),
                 new DivertCopyPlugin(server),
                 federation,

@@ -69,7 +69,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
-import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -314,18 +313,9 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
      * Creates a queue, with two adjustments. Non-Latin identifiers in the filter are stored in a form that Artemis
      * accepts. The queue of a temporary topic is made multicast: a core client leaves its routing type unset, and if
      * {@code broker.xml} defaults to anycast, producers would be rejected until there is a subscriber.
-     *
-     * @return null for an automatic dead-letter or expiry queue on another shard, whose owner creates it on demand,
-     *     and for one that gets another name
      */
     @Override
-    public @Nullable Queue createQueue(QueueConfiguration queue, boolean ignoreIfExists) throws Exception {
-        if (ignoreIfExists
-                && queue.getFilterString() != null
-                && queue.getFilterString().startsWith(Message.HDR_ORIGINAL_ADDRESS)
-                && (isRemote(queue.getAddress()) || deadLetters.targets().createInsteadOf(queue))) {
-            return null;
-        }
+    public Queue createQueue(QueueConfiguration queue, boolean ignoreIfExists) throws Exception {
         if (queue.getRoutingType() == null && queue.isTemporary() && TEMPORARY_TOPIC.equals(queue.getFilterString())) {
             queue.setRoutingType(RoutingType.MULTICAST);
         }

@@ -10,8 +10,6 @@ public enum TransactionProperty {
     PENDING_COUNTS,
     XA_TENANT,
     SPLIT_BRANCH,
-    LAST_MOVE,
-    LAST_EXPIRY,
     HOP_COUNT,
     REMOTE_ACKS,
     REMOTE_BRANCHES,

@@ -4,15 +4,13 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.balance.BalancedQueue;
 import io.quorummq.core.artemis.queue.balance.MessageLedger;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
-import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -23,24 +21,30 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ScheduledDeliveryHandler;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
 import org.apache.activemq.artemis.utils.collections.NodeStoreFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Extends Artemis' last-value queue with the operator's pause, a quarantine, safe moves and linear-time selectors. */
 final class EngineLastValueQueue extends LastValueQueue
-        implements PausableQueue, QuarantiningQueue, DeliveryPermit.Source, BalancedQueue, ReadAheadOverhead {
+        implements PausableQueue,
+                QuarantiningQueue,
+                DeliveryPermit.Source,
+                BalancedQueue,
+                ReadAheadOverhead,
+                DepartureSource {
     private final Quarantine quarantine;
-    private final MoveGuard moves;
+    private final DepartureHandler departures;
     private final ActiveMQServer server;
     private final MessageLedger ledger;
     private final SeenMessages seen;
     private final boolean isPausedByEngine;
     private volatile boolean isPausedByOperator;
+    private volatile boolean isClosed;
 
     EngineLastValueQueue(
             QueueConfiguration configuration,
@@ -55,7 +59,7 @@ final class EngineLastValueQueue extends LastValueQueue
                 pages == null ? null : pages.getPagingStore(),
                 pages,
                 server.getScheduledPool(),
-                factory.postOffice(),
+                server.getPostOffice(),
                 server.getStorageManager(),
                 server.getAddressSettingsRepository(),
                 server.getExecutorFactory().getExecutor(),
@@ -63,7 +67,7 @@ final class EngineLastValueQueue extends LastValueQueue
                 factory);
         this.isPausedByEngine = context.pauses(configuration);
         this.server = server;
-        this.moves = new MoveGuard(this, server, InstantSource.system());
+        this.departures = new DepartureHandler(this, context.rulesAt(getAddress()), server, context);
         this.quarantine = new Quarantine(this, server, context);
         this.ledger = new MessageLedger(this, context.drops());
         this.seen = context.part(SeenEngine.class).add(this);
@@ -92,10 +96,34 @@ final class EngineLastValueQueue extends LastValueQueue
         }
     }
 
+    /**
+     * Adds a message that returns or has become due. Artemis would put one that returns ahead of all others and, after a
+     * delay, let it replace a newer value.
+     */
     @Override
-    public void addHead(MessageReference ref, boolean scheduling) {
-        if (!quarantine.holdIfUnreadable(ref)) {
-            super.addHead(ref, scheduling);
+    public synchronized void addHead(MessageReference ref, boolean scheduling) {
+        if (quarantine.holdIfUnreadable(ref)) {
+            return;
+        }
+        var isReturning = ref.getSequence() > 0 || ref.getDeliveryCount() > 0;
+        var key = ref.getLastValueProperty();
+        var isReplaced = isReturning && key != null && getLastValueKeys().contains(key);
+        var isDue = ref.getScheduledDeliveryTime() == 0;
+        super.addHead(ref, scheduling && isDue && !isReplaced);
+        if (isReturning && isDue) {
+            restorePlace(ref);
+        }
+    }
+
+    private void restorePlace(MessageReference ref) {
+        try (var all = messageReferences.iterator()) {
+            while (all.hasNext()) {
+                if (all.next() == ref) {
+                    all.remove();
+                    messageReferences.addSorted(ref, ref.getMessage().getPriority());
+                    return;
+                }
+            }
         }
     }
 
@@ -151,103 +179,149 @@ final class EngineLastValueQueue extends LastValueQueue
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
-        if (!moves.takesOver(tx, ref, reason, consumer, delivering)) {
-            ledger.acknowledging(tx, ref, reason, consumer, delivering);
-            super.acknowledge(tx, ref, reason, consumer, delivering);
-        }
+        ledger.acknowledging(tx, ref, reason, consumer, delivering);
+        super.acknowledge(tx, ref, reason, consumer, delivering);
     }
 
-    /** Works like {@link GateQueue#checkRedelivery}. */
-    @Override
-    public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
-            throws Exception {
-        seen.released(ref);
-        var attempts = server.getAddressSettingsRepository()
-                .getMatch(getAddress().toString())
-                .getMaxDeliveryAttempts();
-        var deliveries = ref.getDeliveryCount();
-        if (attempts <= 0 || deliveries < attempts || isInternalQueue()) {
-            return super.checkRedelivery(ref, timeBase, ignoreDelay);
-        }
-        var deadLetters = DeadLetters.of(server);
-        if (deadLetters.moveDelivered(this, ref, deadLetters.targets().of(this), DeadLetters.exhausted(ref))) {
-            return new Pair<>(false, true);
-        }
-        // Artemis discards a message that has no attempt left.
-        ref.setDeliveryCount(attempts - 1);
-        try {
-            return super.checkRedelivery(ref, timeBase, ignoreDelay);
-        } finally {
-            ref.setDeliveryCount(deliveries);
-        }
-    }
-
-    /** Artemis would return the message without its key, and then delete it as replaced. */
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public void cancel(MessageReference ref, long timeBase) throws Exception {
-        if (checkRedelivery(ref, timeBase, false).getA() && !isNonDestructive()) {
-            addSorted(List.of(ref), false);
+        departures.cancel(ref, false);
+    }
+
+    @Override
+    public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
+            throws Exception {
+        return departures.checkRedelivery(ref, ignoreDelay);
+    }
+
+    @Override
+    public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
+        return departures.reject(ref);
+    }
+
+    @Override
+    public void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
+        departures.expire(ref, consumer, delivering);
+    }
+
+    @Override
+    public void expireReferences(@Nullable Runnable done) {
+        departures.scanExpired(done);
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public boolean expireReference(long id) throws Exception {
+        return departures.expire(Selection.of(id)) > 0;
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public int expireReferences(@Nullable Filter filter) throws Exception {
+        return departures.expire(Selection.of(filter));
+    }
+
+    @Override
+    public boolean deleteIfCleared(MessageReference ref, boolean delivering) {
+        return false; // Clearing this queue leaves the messages in delivery alone.
+    }
+
+    @Override
+    public boolean scheduleRedelivery(MessageReference ref, long delayMillis) throws Exception {
+        var isInJournal = ref.isDurable() && isDurable() && !ref.isPaged();
+        if (isInJournal) {
+            server.getStorageManager().updateDeliveryCount(ref);
         }
+        if (delayMillis > 0) {
+            // Artemis' scheduler follows the machine's clock.
+            ref.setScheduledDeliveryTime(InstantSource.system().millis() + delayMillis);
+            if (isInJournal) {
+                server.getStorageManager().updateScheduledDeliveryTime(ref);
+            }
+        }
+        return true;
     }
 
     @Override
     public void incDelivering(MessageReference ref) {
-        moves.beforeDelivery(ref);
         seen.delivering(ref);
         super.incDelivering(ref);
     }
 
     @Override
     public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
-        return moves.runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id));
+        return departures.deadLetter(Selection.of(id)) > 0;
     }
 
     @Override
     public int sendMessagesToDeadLetterAddress(@Nullable Filter filter) throws Exception {
-        return moves.run(Origin.OTHER, filter, super::sendMessagesToDeadLetterAddress);
+        return departures.deadLetter(Selection.of(filter));
     }
 
     @Override
     public boolean moveReference(long id, SimpleString target, Binding binding, boolean unique) throws Exception {
-        return moves.runForOne(Origin.MOVE, () -> super.moveReference(id, target, binding, unique));
+        return departures.moveOne(id, target, binding, unique);
     }
 
     @Override
     public int moveReferences(
             int batch, @Nullable Filter filter, SimpleString target, boolean unique, int count, Binding binding)
             throws Exception {
-        return moves.move(unique, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
+        return departures.move(Selection.of(filter, count), target, binding, unique);
     }
 
     @Override
     public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
-        return moves.run(Origin.RETRY, filter, some -> super.retryMessages(some, count));
+        return departures.retry(Selection.of(filter, count));
     }
 
     @Override
     public boolean copyReference(long id, SimpleString target, Binding binding) throws Exception {
-        return moves.runForOne(Origin.OTHER, () -> super.copyReference(id, target, binding));
+        return departures.copy(id, target, binding);
+    }
+
+    @Override
+    public ScheduledDeliveryHandler scheduler() {
+        return scheduledDeliveryHandler;
+    }
+
+    /** Only Artemis' operations can do this, so it runs one that stops before the first message. */
+    @Override
+    public void pollArrivals() throws Exception {
+        super.retryMessages(null, 0);
+    }
+
+    @Override
+    public void refRemoved(MessageReference ref) {
+        super.refRemoved(ref);
+    }
+
+    @Override
+    public boolean isClosed() {
+        return isClosed;
     }
 
     @Override
     public boolean changeReferencePriority(long id, byte priority) throws Exception {
-        return moves.runForOne(Origin.OTHER, () -> super.changeReferencePriority(id, priority));
+        return changeReferencesPriority(new PredicateMessageFilter(message -> message.getMessageID() == id), priority)
+                > 0;
     }
 
+    /** Gives Artemis a filter that matches nothing, because it would drop the delayed messages that match. */
     @Override
     public int changeReferencesPriority(@Nullable Filter filter, byte priority) throws Exception {
-        return moves.run(Origin.OTHER, filter, some -> super.changeReferencesPriority(some, priority));
-    }
-
-    @Override
-    public LinkedListIterator<MessageReference> iterator() {
-        return moves.keepingScheduled(super.iterator(), scheduledDeliveryHandler);
-    }
-
-    @Override
-    public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
-        return moves.deadLetter(tx, ref);
+        var wanted = MessageProbe.readable(filter);
+        var changed = new AtomicInteger();
+        var changing = new PredicateMessageFilter(message -> {
+            if (wanted.match(message)) {
+                message.setPriority(priority);
+                changed.incrementAndGet();
+            }
+            return false;
+        });
+        super.changeReferencesPriority(changing, priority);
+        return changed.get();
     }
 
     @Override
@@ -305,7 +379,7 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean isPaused() {
-        return isPausedByOperator || isPausedByEngine || super.isPaused();
+        return isPausedByOperator || isPausedByEngine || departures.holdsDeliveries() || super.isPaused();
     }
 
     @Override
@@ -313,9 +387,13 @@ final class EngineLastValueQueue extends LastValueQueue
         return super.isAutoDelete();
     }
 
+    /** The message count of this queue leaves out the messages that are on their way out, and that may yet return. */
     @Override
     public boolean isAutoDelete() {
-        return !isPausedByOperator && !isPausedByEngine && super.isAutoDelete();
+        return !isPausedByOperator
+                && !isPausedByEngine
+                && (getConsumerCount() > 0 || getDeliveringCount() == 0)
+                && super.isAutoDelete();
     }
 
     /** Does nothing; see {@link GateQueue#deleteQueue()}. */
@@ -324,6 +402,7 @@ final class EngineLastValueQueue extends LastValueQueue
 
     @Override
     public void deleteQueue(boolean removeConsumers) throws Exception {
+        isClosed = true;
         ledger.queueDeleted();
         super.deleteQueue(removeConsumers);
     }

@@ -9,7 +9,6 @@ import io.quorummq.core.artemis.queue.balance.BalancedQueue;
 import io.quorummq.core.artemis.queue.balance.MessageLedger;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterSource;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
@@ -23,14 +22,12 @@ import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
-import io.quorummq.core.artemis.storage.paging.ExpiryCandidates;
 import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,22 +71,20 @@ public final class GateQueue extends ScheduledMessagesQueue
     private final HiddenMessages hidden;
     private final QueuePurger purger;
     private final MessageEvictor evictor;
-    private final RedeliveryHandler redelivery;
+    private final RedeliveryScheduler redelivery;
     private final LongPollConsumer receiver;
     private final QueueTrace trace;
     private final OrderedGroups groups;
     private final Quarantine quarantine;
     private final MessageLedger ledger;
     private final SeenMessages seen;
-    private final MoveGuard moves;
+    private final DepartureHandler departures;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
     private final MessageTransit transit = new MessageTransit();
     private final boolean isPausedByEngine;
     private volatile boolean closed;
     private volatile boolean isPausedByOperator;
-    /** The time of an expiry scan that is about to request its iterator. Guarded by the monitor. */
-    private @Nullable Instant startingExpiryScan;
 
     GateQueue(
             QueueConfiguration configuration,
@@ -102,7 +97,6 @@ public final class GateQueue extends ScheduledMessagesQueue
         super(configuration, filter, pages, server, factory);
         this.server = server;
         this.isPausedByEngine = context.pauses(configuration);
-        this.moves = new MoveGuard(this, server, context.clock());
         this.quarantine = new Quarantine(this, server, context);
         this.ledger = new MessageLedger(this, context.drops());
         this.seen = context.part(SeenEngine.class).add(this);
@@ -121,9 +115,9 @@ public final class GateQueue extends ScheduledMessagesQueue
         this.leases = new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
         this.purger = new QueuePurger(this, storage, delays, branches, context.unreadableItems());
-        var deadLetters = DeadLetters.of(server);
-        this.evictor = new MessageEvictor(this, rules, deadLetters, isPausedByEngine);
-        this.redelivery = new RedeliveryHandler(this, rules, deadLetters, leases, delays, server, context);
+        this.departures = new DepartureHandler(this, rules, server, context);
+        this.evictor = new MessageEvictor(this, rules, isPausedByEngine);
+        this.redelivery = new RedeliveryScheduler(this, delays, server.getStorageManager(), context);
         this.receiver = new LongPollConsumer(this, server, new ConversionSizeLimit(context.budget()));
     }
 
@@ -206,7 +200,7 @@ public final class GateQueue extends ScheduledMessagesQueue
         return purger.watermark();
     }
 
-    RedeliveryHandler redelivery() {
+    RedeliveryScheduler redelivery() {
         return redelivery;
     }
 
@@ -280,7 +274,11 @@ public final class GateQueue extends ScheduledMessagesQueue
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean isPaused() {
-        return isPausedByOperator || isPausedByEngine || runningRewinds.get() > 0 || super.isPaused();
+        return isPausedByOperator
+                || isPausedByEngine
+                || runningRewinds.get() > 0
+                || departures.holdsDeliveries()
+                || super.isPaused();
     }
 
     @Override
@@ -309,18 +307,7 @@ public final class GateQueue extends ScheduledMessagesQueue
 
     @Override
     public LinkedListIterator<MessageReference> iterator() {
-        var all = groups.isOn() ? groups.includingHeldBack(super::iterator) : super.iterator();
-        var scanTime = Thread.holdsLock(this) ? startingExpiryScan : null;
-        if (scanTime == null) {
-            return all;
-        }
-        startingExpiryScan = null;
-        return new ExpiryCandidates(all, scanTime);
-    }
-
-    /** Called under the queue's monitor, which the scan holds until it has requested its iterator. */
-    void beforeExpiryScan(Instant now) {
-        startingExpiryScan = now;
+        return groups.isOn() ? groups.includingHeldBack(super::iterator) : super.iterator();
     }
 
     /** Removes a message that the delivery loop has delivered or expired. */
@@ -399,16 +386,53 @@ public final class GateQueue extends ScheduledMessagesQueue
         }
     }
 
-    /** Does not hold the monitor while it decides, because dead-lettering may lock the post office. */
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public void cancel(MessageReference ref, long timeBase) throws Exception {
-        if (checkRedelivery(ref, timeBase, false).getA()) {
-            synchronized (this) {
-                addSorted(ref, false);
-                resetAllIterators();
-            }
-        }
+        departures.cancel(ref, false);
+    }
+
+    @Override
+    public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
+            throws Exception {
+        return departures.checkRedelivery(ref, ignoreDelay);
+    }
+
+    @Override
+    public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
+        return departures.reject(ref);
+    }
+
+    @Override
+    public void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
+        departures.expire(ref, consumer, delivering);
+    }
+
+    @Override
+    public void expireReferences(@Nullable Runnable done) {
+        departures.scanExpired(done);
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public boolean expireReference(long id) throws Exception {
+        return departures.expire(Selection.of(id)) > 0;
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public int expireReferences(@Nullable Filter filter) throws Exception {
+        return departures.expire(Selection.of(filter));
+    }
+
+    @Override
+    public boolean deleteIfCleared(MessageReference ref, boolean delivering) {
+        return purger.deleteIfCleared(ref, delivering);
+    }
+
+    @Override
+    public boolean scheduleRedelivery(MessageReference ref, long delayMillis) throws Exception {
+        return redelivery.schedule(ref, delayMillis);
     }
 
     /**
@@ -423,9 +447,6 @@ public final class GateQueue extends ScheduledMessagesQueue
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
-        if (moves.takesOver(tx, ref, reason, consumer, delivering)) {
-            return;
-        }
         var lease = table.isEmpty() || isNonDestructive() ? Optional.<Lease>empty() : table.lease(ref.getMessageID());
         // A transaction also keeps an ordered group blocked until the deletion is durable.
         if (lease.isPresent() && (ref.isPaged() || groups.isOn()) && tx == null) {
@@ -478,27 +499,6 @@ public final class GateQueue extends ScheduledMessagesQueue
     }
 
     /**
-     * Decides whether a released message is redelivered. Artemis discards a message that was delivered too often if no
-     * dead-letter queue accepts it; this queue keeps it.
-     *
-     * @return a pair whose first element is whether the message returns to the queue, and whose second is whether
-     *     it was moved
-     */
-    @Override
-    public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
-            throws Exception {
-        seen.released(ref);
-        if (getQueueConfiguration().isInternal()) {
-            return super.checkRedelivery(ref, timeBase, ignoreDelay);
-        }
-        var returns = !purger.deleteIfCleared(ref, true) && redelivery.prepareRedelivery(ref, ignoreDelay);
-        if (returns) {
-            decDelivering(ref);
-        }
-        return new Pair<>(returns, !returns);
-    }
-
-    /**
      * Attributes a delivery failure to the message that caused it. The consumer is disconnected, and the messages that
      * it prefetched earlier are not at fault.
      */
@@ -512,35 +512,18 @@ public final class GateQueue extends ScheduledMessagesQueue
 
     @Override
     public void incDelivering(MessageReference ref) {
-        moves.beforeDelivery(ref);
         seen.delivering(ref);
         super.incDelivering(ref);
     }
 
     @Override
-    MoveGuard moves() {
-        return moves;
-    }
-
-    @Override
-    public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
-        return purger.deleteIfCleared(ref, true) || moves.deadLetter(tx, ref);
+    DepartureHandler departures() {
+        return departures;
     }
 
     @Override
     public void beforeDeadLetter(MessageReference ref, String detail) {
         evictor.recordDeadLetter(ref, detail);
-    }
-
-    /**
-     * Expires the message unless it was cleared. Also called when a Core client finds that a prefetched message has
-     * expired.
-     */
-    @Override
-    public void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
-        if (!purger.deleteIfCleared(ref, delivering)) {
-            super.expire(ref, consumer, delivering);
-        }
     }
 
     @Override
@@ -625,6 +608,7 @@ public final class GateQueue extends ScheduledMessagesQueue
      * Returns whether the queue is being deleted. Such a queue accepts no more messages, because its deletion might
      * otherwise never catch up with its producers.
      */
+    @Override
     public boolean isClosed() {
         return closed;
     }

@@ -6,7 +6,6 @@ import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.queue.delay.BucketQueue;
 import io.quorummq.core.artemis.queue.delay.BucketRegistry;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
-import io.quorummq.core.artemis.queue.routing.QueuePostOffice;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
@@ -31,7 +30,6 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     private final EngineContext context;
     private final XaBranchTracker branches;
     private final PagingMemory paging;
-    private final QueuePostOffice queuePostOffice;
 
     public GateQueueFactory(
             ActiveMQServer server, EngineContext context, XaBranchTracker branches, PagingMemory paging) {
@@ -44,11 +42,6 @@ public final class GateQueueFactory extends QueueFactoryImpl {
         this.context = context;
         this.branches = branches;
         this.paging = paging;
-        this.queuePostOffice = new QueuePostOffice(server);
-    }
-
-    QueuePostOffice postOffice() {
-        return queuePostOffice;
     }
 
     @Override

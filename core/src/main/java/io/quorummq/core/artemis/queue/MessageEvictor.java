@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.queue.balance.RemovalReasons;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
-import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
-import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.trace.TraceStage;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -19,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Dead-letters or deletes messages that exceed their queue's maximum age, maximum receive count or {@code ring-size}.
+ * Finds the messages that exceed their queue's maximum age, maximum receive count or {@code ring-size}.
  */
 public final class MessageEvictor {
     private static final Logger LOG = LoggerFactory.getLogger(MessageEvictor.class);
@@ -28,15 +24,13 @@ public final class MessageEvictor {
 
     private final GateQueue queue;
     private final QueueRules rules;
-    private final DeadLetters deadLetters;
     private final boolean isPaused;
     private final AtomicLong deadLettered = new AtomicLong();
 
-    MessageEvictor(GateQueue queue, QueueRules rules, DeadLetters deadLetters, boolean isPaused) {
+    MessageEvictor(GateQueue queue, QueueRules rules, boolean isPaused) {
         this.isPaused = isPaused;
         this.queue = queue;
         this.rules = rules;
-        this.deadLetters = deadLetters;
     }
 
     /**
@@ -129,7 +123,7 @@ public final class MessageEvictor {
         try {
             return queue.purger().deleteIfCleared(ref, false)
                     || queue.purger().deleteIfRemovedAtSource(ref)
-                    || (!isPaused && evictIfRequired(ref));
+                    || (!isPaused && queue.departures().evict(ref));
         } catch (Throwable e) {
             LOG.error(
                     "Queue {}: failed to remove message {}. It stays in the queue.",
@@ -138,30 +132,6 @@ public final class MessageEvictor {
                     e);
             return false;
         }
-    }
-
-    private boolean evictIfRequired(MessageReference ref) throws Exception {
-        if (rules.isTooOld(ref, queue.gate().now())) {
-            return removeTooOld(ref);
-        }
-        var target = rules.deadLetterByCount(ref);
-        return target.isPresent()
-                && deadLetters.move(queue, ref, Target.queue(target.get()), DeadLetters.exhausted(ref), false);
-    }
-
-    /**
-     * Moves the message to the dead-letter queue if the queue dead-letters by age, and otherwise deletes it.
-     *
-     * @return false if the message could not be moved and has to stay
-     */
-    private boolean removeTooOld(MessageReference ref) throws Exception {
-        var target = rules.deadLetterByAge();
-        if (target.isPresent()) {
-            return deadLetters.move(queue, ref, Target.queue(target.get()), "too old", false);
-        }
-        RemovalReasons.state(ref, MessageEnd.RETENTION);
-        queue.acknowledge(null, ref, AckReason.EXPIRED, null, false);
-        return true;
     }
 
     /**

@@ -5,7 +5,6 @@ import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.delay.DelayEngine.DelayedMessageFilter;
 import io.quorummq.core.artemis.queue.gate.HiddenMessages;
-import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
 import java.util.Comparator;
@@ -22,6 +21,7 @@ import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ScheduledDeliveryHandler;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Implements Artemis' management of scheduled messages for a {@link GateQueue}, whose delayed messages are in its gate or in
  * delay buckets instead of Artemis' scheduler.
  */
-abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue {
+abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue, DepartureSource {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledMessagesQueue.class);
 
     private final ActiveMQServer server;
@@ -52,7 +52,7 @@ abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue
                 pages == null ? null : pages.getPagingStore(),
                 pages,
                 server.getScheduledPool(),
-                factory.postOffice(),
+                server.getPostOffice(),
                 server.getStorageManager(),
                 server.getAddressSettingsRepository(),
                 server.getExecutorFactory().getExecutor(),
@@ -65,7 +65,7 @@ abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue
 
     abstract DueMessages due();
 
-    abstract MoveGuard moves();
+    abstract DepartureHandler departures();
 
     @Override
     public boolean hasAutoDeleteSetting() {
@@ -180,37 +180,50 @@ abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue
 
     @Override
     public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
-        return rejectIfDelayed(id, moves().runForOne(Origin.OTHER, () -> super.sendMessageToDeadLetterAddress(id)));
+        return rejectIfDelayed(id, departures().deadLetter(Selection.of(id)) > 0);
     }
 
     @Override
     public int sendMessagesToDeadLetterAddress(@Nullable Filter filter) throws Exception {
-        return warnOfDelayed(moves().run(Origin.OTHER, filter, super::sendMessagesToDeadLetterAddress));
+        return warnOfDelayed(departures().deadLetter(Selection.of(filter)));
     }
 
     @Override
     public boolean moveReference(long id, SimpleString target, Binding binding, boolean unique) throws Exception {
-        return rejectIfDelayed(
-                id, moves().runForOne(Origin.MOVE, () -> super.moveReference(id, target, binding, unique)));
+        return rejectIfDelayed(id, departures().moveOne(id, target, binding, unique));
     }
 
     @Override
     public int moveReferences(
             int batch, @Nullable Filter filter, SimpleString target, boolean unique, int count, Binding binding)
             throws Exception {
-        var moved =
-                moves().move(unique, filter, some -> super.moveReferences(batch, some, target, unique, count, binding));
-        return warnOfDelayed(moved);
+        return warnOfDelayed(departures().move(Selection.of(filter, count), target, binding, unique));
     }
 
     @Override
     public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
-        return warnOfDelayed(moves().run(Origin.RETRY, filter, some -> super.retryMessages(some, count)));
+        return warnOfDelayed(departures().retry(Selection.of(filter, count)));
     }
 
     @Override
     public boolean copyReference(long id, SimpleString target, Binding binding) throws Exception {
-        return rejectIfDelayed(id, super.copyReference(id, target, binding));
+        return rejectIfDelayed(id, departures().copy(id, target, binding));
+    }
+
+    @Override
+    public ScheduledDeliveryHandler scheduler() {
+        return scheduledDeliveryHandler;
+    }
+
+    /** Only Artemis' operations can do this, so it runs one that stops before the first message. */
+    @Override
+    public void pollArrivals() throws Exception {
+        super.retryMessages(null, 0);
+    }
+
+    @Override
+    public void refRemoved(MessageReference ref) {
+        super.refRemoved(ref);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.quorummq.core.artemis.extension.BuiltInRouting;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
@@ -15,7 +14,6 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.utils.CompositeAddress;
@@ -23,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses where dead letters go, and creates the queues for them. */
 public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
-    private static final Pattern FILTER_OF_ARTEMIS =
-            Pattern.compile(Message.HDR_ORIGINAL_ADDRESS + " = '(.*)'", Pattern.DOTALL);
-
     /**
      * The destination of a queue's dead letters.
      *
@@ -76,10 +71,18 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
                 || address.equals(CompositeAddress.toFullyQualified(queue.getAddress(), queue.getName()));
     }
 
-    /** Returns the configured target if the message has used up its {@code max-delivery-attempts}. */
-    public Optional<Target> ifExhausted(Queue queue, MessageReference ref) {
-        var attempts = settingsOf(queue.getAddress()).getMaxDeliveryAttempts();
-        return attempts > 0 && ref.getDeliveryCount() >= attempts ? configured(queue) : Optional.empty();
+    /** Returns the {@code expiry-address} for a message of the given address, unless nothing is bound to it. */
+    public Optional<SimpleString> ofExpired(SimpleString origin) throws Exception {
+        var settings = settingsOf(origin);
+        var address = settings.getExpiryAddress();
+        if (address == null || address.isEmpty()) {
+            return Optional.empty();
+        }
+        if (settings.isAutoCreateExpiryResources()) {
+            createQueueFor(origin, address, settings.getExpiryQueuePrefix(), settings.getExpiryQueueSuffix());
+        }
+        var bound = server.getPostOffice().lookupBindingsForAddress(address);
+        return bound == null || bound.getBindings().isEmpty() ? Optional.empty() : Optional.of(address);
     }
 
     /** Returns the address for the messages that cannot be stored at the given one. It need not exist. */
@@ -99,15 +102,19 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
      */
     public @Nullable Binding createQueueFor(SimpleString origin, SimpleString target) throws Exception {
         var settings = settingsOf(origin);
-        var address = CompositeAddress.extractAddressName(origin);
-        SimpleString name;
         if (settings.isAutoCreateDeadLetterResources() && target.equals(settings.getDeadLetterAddress())) {
-            name = settings.getDeadLetterQueuePrefix().concat(address).concat(settings.getDeadLetterQueueSuffix());
-        } else if (settings.isAutoCreateExpiryResources() && target.equals(settings.getExpiryAddress())) {
-            name = settings.getExpiryQueuePrefix().concat(address).concat(settings.getExpiryQueueSuffix());
-        } else {
-            return null;
+            return createQueueFor(
+                    origin, target, settings.getDeadLetterQueuePrefix(), settings.getDeadLetterQueueSuffix());
         }
+        return settings.isAutoCreateExpiryResources() && target.equals(settings.getExpiryAddress())
+                ? createQueueFor(origin, target, settings.getExpiryQueuePrefix(), settings.getExpiryQueueSuffix())
+                : null;
+    }
+
+    private @Nullable Binding createQueueFor(
+            SimpleString origin, SimpleString target, SimpleString prefix, SimpleString suffix) throws Exception {
+        var address = CompositeAddress.extractAddressName(origin);
+        var name = prefix.concat(address).concat(suffix);
         // A message keeps the qualified name to which it was sent.
         var filter = Stream.of(address, origin)
                 .distinct()
@@ -122,22 +129,6 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
     }
 
     /**
-     * Creates an automatic expiry queue where Artemis cannot. For a message that was sent to {@code address::queue}, it takes
-     * the name that it derives for a qualified one too. It also puts the address into the filter without escaping quotes.
-     *
-     * @return false if Artemis asks for any other queue
-     */
-    public boolean createInsteadOf(QueueConfiguration asked) throws Exception {
-        var filter = FILTER_OF_ARTEMIS.matcher(String.valueOf(asked.getFilterString()));
-        var origin = filter.matches() ? filter.group(1) : "";
-        // The filters of this class are escaped, so the names of their queues do not contain them.
-        var isFaulty = (origin.contains("'") || CompositeAddress.isFullyQualified(origin))
-                && asked.getName().toString().contains(CompositeAddress.extractQueueName(origin))
-                && asked.isFqqn() == CompositeAddress.isFullyQualified(origin);
-        return isFaulty && createQueueFor(SimpleString.of(origin), asked.getAddress()) != null;
-    }
-
-    /**
      * Returns a queue of a dead-letter address for a message that must bypass its diverts, or that nothing there accepts.
      * The queue that is named after the address is created only if no other matches the message, because it would take a
      * share of all later dead letters.
@@ -146,7 +137,6 @@ public record DeadLetterTargets(ActiveMQServer server, TenantResolver owners) {
     Binding lastResort(SimpleString address, Message message) throws Exception {
         var name = CompositeAddress.extractQueueName(address);
         Binding other = null;
-        // A lookup by name would lock the post office, and an expiry holds the monitor of its queue.
         for (var binding : QueueAddress.targetsOf(server, address)) {
             if (binding.getBindable() instanceof Queue queue) {
                 if (queue.getName().equals(name)) {

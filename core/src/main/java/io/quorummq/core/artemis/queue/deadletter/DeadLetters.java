@@ -19,6 +19,7 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
+import io.quorummq.core.queue.MessageEnd;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -128,16 +129,15 @@ public final class DeadLetters {
         }
     }
 
-    /** Works like {@link #move}, for a message that Artemis' management API has taken in the given transaction. */
-    public RoutingOutcome moveForAdministrator(Queue from, MessageReference ref, Target target, Transaction tx)
+    /** Begins a {@link #move} of a message that an administrator has selected, in the given transaction. */
+    public PendingMove moveForAdministrator(Queue from, MessageReference ref, Target target, Transaction tx)
             throws Exception {
         var reason = "by an administrator";
         var attempt = store(from, ref.getMessage(), ref.getDeliveryCount(), target, reason, tx);
-        if (attempt.isStored()) {
+        return new PendingMove(attempt.outcome(), MessageEnd.DEAD_LETTERED, () -> {
             acknowledge(from, ref, target, reason, true, tx);
             reportMove(ref, target, attempt, tx);
-        }
-        return attempt.outcome();
+        });
     }
 
     private static void acknowledge(

@@ -486,7 +486,8 @@ final class RoutingRulesTest {
             RoutingClients.soon().until(() -> broker.control(name).listMessages("").length == 2);
             if (name.endsWith("managed")) {
                 var control = broker.control(name);
-                control.expireMessage((Long) control.listMessages("cycles = true")[0].get("messageID"));
+                var id = (Long) control.listMessages("cycles = true")[0].get("messageID");
+                assertThatThrownBy(() -> control.expireMessage(id)).hasMessageContaining("cycle of diverts");
             }
             broker.scanForExpired(name);
         }

@@ -1,0 +1,352 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.deadletter.PendingMove;
+import io.quorummq.core.artemis.queue.deadletter.QueueRules;
+import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
+import io.quorummq.core.artemis.queue.trace.TraceableQueue;
+import io.quorummq.core.queue.MessageEnd;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.Pair;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how a message leaves a queue of any kind: whether it is redelivered and after which delay, and when it is
+ * dead-lettered, expired or moved. A message leaves only in the transaction that stores its copy, and otherwise stays.
+ *
+ * <p>A message is taken under the queue's monitor and routed without it, because routing may lock the post office. In
+ * between, it counts as in delivery. If Artemis calls with the monitor held, the rest runs on the queue's executor.
+ */
+final class DepartureHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(DepartureHandler.class);
+
+    /** An expired message that stays counts as in delivery for this time, or it would expire again without pause. */
+    private static final Duration EXPIRY_RETRY_DELAY = Duration.ofSeconds(10);
+
+    private final DepartureSource queue;
+    private final QueueRules rules;
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final DeadLetters deadLetters;
+    private final MovedCopies copies;
+    private final BulkMover mover;
+
+    /** The work that waits for the monitor to be released. The monitor guards both fields. */
+    private final Deque<Task> deferred = new ArrayDeque<>(0);
+
+    private boolean isRunningDeferred;
+
+    DepartureHandler(DepartureSource queue, QueueRules rules, ActiveMQServer server, EngineContext context) {
+        this.queue = queue;
+        this.rules = rules;
+        this.server = server;
+        this.context = context;
+        this.deadLetters = DeadLetters.of(server);
+        this.copies = new MovedCopies(queue, server, context.clock());
+        this.mover = new BulkMover(queue, server.getStorageManager());
+    }
+
+    // --- Outcomes of a delivery ---
+
+    /** Returns a message that its consumer has released to its place in the queue, unless it leaves. */
+    void cancel(MessageReference ref, boolean ignoreDelay) throws Exception {
+        if (!staysAfterRelease(ref, ignoreDelay)) {
+            return;
+        }
+        synchronized (queue) {
+            queue.decDelivering(ref);
+            if (!queue.isNonDestructive()) { // Otherwise the message is still in the list.
+                queue.addSorted(ref, false);
+                queue.resetAllIterators();
+            }
+        }
+        queue.deliverAsync();
+    }
+
+    /** Works like {@link #cancel} for a rollback, which returns the message itself if the first element is true. */
+    Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, boolean ignoreDelay) throws Exception {
+        var stays = staysAfterRelease(ref, ignoreDelay);
+        if (stays) {
+            queue.decDelivering(ref);
+        }
+        return new Pair<>(stays, !stays);
+    }
+
+    private boolean staysAfterRelease(MessageReference ref, boolean ignoreDelay) throws Exception {
+        if (Thread.holdsLock(queue)) {
+            defer(() -> cancel(ref, ignoreDelay));
+            return false;
+        }
+        queue.seen().released(ref);
+        if (queue.isInternalQueue()) {
+            return true;
+        }
+        if (queue.deleteIfCleared(ref, true)) {
+            return false;
+        }
+        if (queue instanceof TraceableQueue traced) {
+            traced.trace().returned(ref, "by its consumer");
+        }
+        var settings = server.getAddressSettingsRepository()
+                .getMatch(queue.getAddress().toString());
+        if (deadLetters.moveDelivered(queue, ref, targetIfExhausted(ref, settings), DeadLetters.exhausted(ref))) {
+            return false;
+        }
+        var isImmediate = DeliveryAttemptTracker.wasOnlyPrefetched(ref) || ignoreDelay || queue.isNonDestructive();
+        return queue.scheduleRedelivery(ref, isImmediate ? 0 : backOffMillis(ref, settings));
+    }
+
+    /** The queue's policy applies if it counts receives, and otherwise {@code max-delivery-attempts}. */
+    private Optional<Target> targetIfExhausted(MessageReference ref, AddressSettings settings) {
+        if (rules.countsReceives()) {
+            return rules.deadLetterByCount(ref).map(Target::queue);
+        }
+        var attempts = settings.getMaxDeliveryAttempts();
+        return attempts > 0 && ref.getDeliveryCount() >= attempts
+                ? deadLetters.targets().configured(queue)
+                : Optional.empty();
+    }
+
+    private long backOffMillis(MessageReference ref, AddressSettings settings) {
+        var exponent = Math.max(0, ref.getDeliveryCount() - 1);
+        var delay = (double) settings.getRedeliveryDelay() * Math.pow(settings.getRedeliveryMultiplier(), exponent);
+        var spread = settings.getRedeliveryCollisionAvoidanceFactor();
+        if (spread > 0) {
+            delay *= 1 + context.random().nextDouble(-spread, spread);
+        }
+        return (long) Math.min(delay, (double) settings.getMaxRedeliveryDelay());
+    }
+
+    /** Dead-letters a message that its consumer rejects, and returns whether it has left. Artemis might discard it. */
+    boolean reject(MessageReference ref) throws Exception {
+        if (Thread.holdsLock(queue)) {
+            defer(() -> reject(ref));
+            return false;
+        }
+        if (queue.deleteIfCleared(ref, true)) {
+            return true;
+        }
+        if (OpenWireDuplicateBypass.takeRejection(ref)) {
+            ref.decrementDeliveryCount(); // The application has not seen this delivery.
+            cancel(ref, true);
+            return false;
+        }
+        var targets = deadLetters.targets();
+        for (var target : Stream.of(targets.of(queue), targets.configured(queue))
+                .distinct()
+                .toList()) {
+            if (deadLetters.moveDelivered(queue, ref, target, "rejected by a consumer")) {
+                return true;
+            }
+        }
+        cancel(ref, false);
+        return false;
+    }
+
+    /**
+     * Dead-letters or deletes a message that no consumer holds, such as one whose lease has ended, if it exceeds the age or
+     * the receive count of the queue's attributes. The caller has taken the message, and must not hold the monitor.
+     *
+     * @return false if the caller must return the message to the queue
+     */
+    boolean evict(MessageReference ref) throws Exception {
+        var isTooOld = rules.isTooOld(ref, context.now());
+        var target = isTooOld ? rules.deadLetterByAge() : rules.deadLetterByCount(ref);
+        if (target.isPresent()) {
+            var reason = isTooOld ? "too old" : DeadLetters.exhausted(ref);
+            return deadLetters.move(queue, ref, Target.queue(target.get()), reason, false);
+        }
+        if (isTooOld) {
+            RemovalReasons.state(ref, MessageEnd.RETENTION);
+            queue.acknowledge(null, ref, AckReason.EXPIRED, null, false);
+        }
+        return isTooOld;
+    }
+
+    // --- Expiry ---
+
+    /** Expires a message that is outside the list, in a transaction of its own so that a failure affects no other. */
+    void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
+        if (Thread.holdsLock(queue)) {
+            defer(() -> expire(ref, consumer, delivering));
+            return;
+        }
+        if (queue.deleteIfCleared(ref, delivering)) {
+            return;
+        }
+        var tx = new TransactionImpl(server.getStorageManager());
+        PendingMove move;
+        try {
+            move = copies.expire(ref, consumer, delivering, tx);
+            BulkMover.requireActive(tx);
+        } catch (Exception e) {
+            retryExpiry(ref, delivering, tx, "routing it has failed: " + e);
+            return;
+        }
+        if (move.outcome() instanceof NotStored failure) {
+            retryExpiry(ref, delivering, tx, failure.describe());
+        } else {
+            move.removal().run();
+            tx.commit();
+        }
+    }
+
+    private void retryExpiry(MessageReference ref, boolean delivering, Transaction tx, String cause) throws Exception {
+        if (!delivering) {
+            queue.incDelivering(ref);
+        }
+        deadLetters.warnOfKept(queue, ref.getMessageID(), cause);
+        BackgroundTasks.after(
+                server.getScheduledPool(),
+                EXPIRY_RETRY_DELAY,
+                () -> queue.getExecutor().execute(() -> mover.putBack(List.of(ref))));
+        tx.rollback();
+    }
+
+    /** Starts Artemis' periodic search for expired messages, and runs {@code done} afterward. */
+    void scanExpired(@Nullable Runnable done) {
+        Runnable end = done == null ? () -> {} : done;
+        if (isExpiryDisabled()) {
+            end.run();
+        } else {
+            queue.getExecutor().execute(new ExpiryScan(queue, server, end));
+        }
+    }
+
+    private boolean isExpiryDisabled() {
+        return queue.isClosed()
+                || queue.isMirrorController()
+                || queue.getAddress().equals(queue.getExpiryAddress());
+    }
+
+    // --- Artemis' management operations, which return how many messages have left ---
+
+    int expire(Selection selection) throws Exception {
+        return isExpiryDisabled() ? 0 : mover.run(selection, (ref, tx) -> copies.expire(ref, null, true, tx));
+    }
+
+    int deadLetter(Selection selection) throws Exception {
+        var target = deadLetters.targets().configured(queue);
+        return mover.run(
+                selection,
+                (ref, tx) -> deadLetters.moveForAdministrator(queue, ref, target.orElseThrow(this::noTarget), tx));
+    }
+
+    private ActiveMQIllegalStateException noTarget() {
+        return new ActiveMQIllegalStateException(
+                "queue " + queue.getName()
+                        + " has no dead-letter queue: broker.xml sets no dead-letter-address for it, or that address has no queue");
+    }
+
+    /** Deletes instead a message whose duplicate id the target knows, if {@code dropsDuplicates} is set. */
+    int move(Selection selection, SimpleString target, @Nullable Binding only, boolean dropsDuplicates)
+            throws Exception {
+        return mover.run(
+                selection,
+                (ref, tx) -> dropsDuplicates && copies.isDuplicate(ref, target)
+                        ? copies.dropDuplicate(ref, tx)
+                        : copies.move(ref, target, only, tx));
+    }
+
+    /** Fails for a message whose duplicate id the target knows, if {@code rejectsDuplicate} is set. */
+    boolean moveOne(long id, SimpleString target, @Nullable Binding only, boolean rejectsDuplicate) throws Exception {
+        BulkMover.Step step = (ref, tx) -> {
+            if (rejectsDuplicate && copies.isDuplicate(ref, target)) {
+                throw new ActiveMQDuplicateIdException("message " + id + " stays in queue " + queue.getName()
+                        + ", because " + target + " has had a message with the same duplicate id");
+            }
+            return copies.move(ref, target, only, tx);
+        };
+        return mover.run(Selection.of(id), step) > 0;
+    }
+
+    /** Returns messages to the queues from which they came. It ignores those whose queue is not on this shard. */
+    int retry(Selection selection) throws Exception {
+        // Messages are selected under the monitor, where no queue can be looked up.
+        var origins = new HashMap<String, Binding>();
+        server.getPostOffice()
+                .getAllBindings()
+                .forEach(any -> origins.put(any.getUniqueName().toString(), any));
+        Function<MessageReference, Optional<Binding>> originOf = ref -> Optional.of(ref.getMessage())
+                .filter(message -> message.getAnnotationString(Message.HDR_ORIGINAL_ADDRESS) != null)
+                .map(message -> origins.get(message.getAnnotationString(Message.HDR_ORIGINAL_QUEUE)));
+        return mover.run(
+                selection.and(ref -> originOf.apply(ref).isPresent()),
+                (ref, tx) -> copies.retry(ref, originOf.apply(ref).orElseThrow(), tx));
+    }
+
+    /** Stores a copy of a message that stays, and returns whether the message was found. */
+    boolean copy(long id, SimpleString target, @Nullable Binding only) throws Exception {
+        var found = mover.find(id);
+        if (found.isPresent()) {
+            copies.copy(found.get(), target, only);
+        }
+        return found.isPresent();
+    }
+
+    /** Returns whether a management operation keeps this thread from delivering messages and reading pages. */
+    boolean holdsDeliveries() {
+        // Both check under the monitor. To all other callers, the queue is not paused.
+        return mover.isRunning() && Thread.holdsLock(queue);
+    }
+
+    /** Runs the task once the caller has released the monitor, and after all tasks that were deferred before. */
+    private void defer(Task task) {
+        deferred.add(task);
+        if (!isRunningDeferred) {
+            isRunningDeferred = true;
+            queue.getExecutor().execute(this::runDeferred);
+        }
+    }
+
+    private void runDeferred() {
+        for (var task = nextDeferred(); task != null; task = nextDeferred()) {
+            try {
+                task.run();
+            } catch (Throwable e) {
+                LOG.error(
+                        "Queue {}: failed to expire or release a message. It is unavailable until the next start.",
+                        queue.getName(),
+                        e);
+            }
+        }
+    }
+
+    private @Nullable Task nextDeferred() {
+        synchronized (queue) {
+            isRunningDeferred = !deferred.isEmpty();
+            return deferred.poll();
+        }
+    }
+
+    private interface Task {
+        void run() throws Exception;
+    }
+}

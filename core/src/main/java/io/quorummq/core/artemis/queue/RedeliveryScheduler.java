@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.visibility.Lease;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores when a message of a {@link GateQueue} is redelivered: in its lease record or, after a long delay, in a bucket. */
+final class RedeliveryScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(RedeliveryScheduler.class);
+
+    private final GateQueue queue;
+    private final DelayEngine delays;
+    private final StorageManager storage;
+    private final EngineContext context;
+
+    RedeliveryScheduler(GateQueue queue, DelayEngine delays, StorageManager storage, EngineContext context) {
+        this.queue = queue;
+        this.delays = delays;
+        this.storage = storage;
+        this.context = context;
+    }
+
+    /** Implements {@link DepartureSource#scheduleRedelivery}, even for a paged message. */
+    boolean schedule(MessageReference ref, long delayMillis) throws Exception {
+        if (delayMillis > 0) {
+            if (tryPostpone(ref, delayMillis)) {
+                return false;
+            }
+            ref.setScheduledDeliveryTime(context.now() + delayMillis);
+        }
+        if (ref.isDurable() && queue.isDurable()) {
+            if (ref.isPaged() || delayMillis > 0) {
+                queue.leases().remember(ref, delayMillis);
+            } else {
+                storage.updateDeliveryCount(ref);
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Moves the message to a bucket if its redelivery delay is long, and returns whether it was moved. If the move
+     * fails, the message waits in memory instead, because an exception would leave it in no queue.
+     */
+    boolean tryPostpone(MessageReference ref, long delayMillis) {
+        try {
+            return postponeIfDistant(ref, delayMillis);
+        } catch (Exception e) {
+            LOG.error(
+                    "Queue {}: failed to move message {} to a delay bucket. It will wait for"
+                            + " redelivery in memory.",
+                    queue.getName(),
+                    ref.getMessageID(),
+                    e);
+            return false;
+        }
+    }
+
+    private boolean postponeIfDistant(MessageReference ref, long delayMillis) throws Exception {
+        var due = context.now() + delayMillis;
+        var id = ref.getMessageID();
+        if (!ref.isDurable() || new DelayTargets(context).find(queue.getID()).isEmpty() || delays.isNear(due)) {
+            return false;
+        }
+        if (queue.groups().appliesTo(ref)) {
+            return false; // A message returns from a bucket at the end of the queue, behind the rest of its group.
+        }
+        var firstReceived = queue.table().lease(id).map(Lease::firstReceived).orElse(0L);
+        delays.postpone(
+                queue,
+                ref,
+                due,
+                ref.getDeliveryCount(),
+                firstReceived,
+                MessageMapper.visibleId(ref.getMessage(), id).value());
+        return true;
+    }
+}

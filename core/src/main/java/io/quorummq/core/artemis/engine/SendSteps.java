@@ -67,6 +67,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
             UnsafeMessageInterceptor unsafe,
             FederationDurabilityPlugin federation) {
         router = server.router();
+        router.recognizeFederationBy(federation::isStoring);
         admissions = context.part(TenantEngine.class).admissions();
         var producerRules = new ProducerRulesPlugin(server, context.queues(), policy, context.clock());
         var duplicateIds = server.repeatedSends();
@@ -167,7 +168,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
     public void beforeSend(
             ServerSession session, @Nullable Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
             throws ActiveMQException {
-        var address = router.addressOfSend(message);
+        var address = router.addressOfSend(session, message);
         run(Phase.BEFORE_SEND, step -> step.beforeSend(session, tx, message, address));
     }
 

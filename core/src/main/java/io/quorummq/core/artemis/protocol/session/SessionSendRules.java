@@ -18,6 +18,7 @@ import io.quorummq.core.artemis.security.DelegatedLogin;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -40,35 +41,70 @@ record SessionSendRules(
         SessionShardRules shardRules,
         SessionQueueRules queueRules,
         SessionUsage usage) {
-    /** The send of Artemis' own session. */
-    interface Sender {
-        RoutingStatus sendTo(SimpleString address) throws Exception;
-    }
-
-    /** Admits a message, and has the router follow it through Artemis' send. */
-    RoutingStatus send(
+    /**
+     * Admits a message, and begins its routing in the session's context. {@link #end} or {@link #fail} must follow.
+     *
+     * @param settings the context that the protocol has passed
+     * @return the address at which Artemis is to send the message, or an empty result if it has been handled
+     */
+    Optional<SimpleString> begin(
             @Nullable Transaction tx,
             @Nullable SimpleString address,
             RoutingType routing,
             Message message,
-            RoutingContext context,
-            Sender artemis)
+            RoutingContext settings)
             throws Exception {
-        var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
-        return new RejectedSends(server, session, admission.sendPolicy())
-                .run(
-                        tx,
-                        named == null ? null : session.removePrefix(named),
+        var admitted = admit(tx, address, routing, message);
+        if (admitted.isEmpty()) {
+            return admitted;
+        }
+        var named = admitted.get();
+        if (CompositeAddress.isFullyQualified(named)) {
+            // Artemis would reuse the queues of the previous message to this address, whatever queue this one names.
+            session.routerContext().clear();
+        }
+        var typeOfPrefix = session.getRoutingTypeFromPrefix(named, null);
+        if (typeOfPrefix != null) {
+            RoutingTypes.decide(message, typeOfPrefix);
+        }
+        MessageRouter.of(server)
+                .beginSend(
+                        session.routerContext(),
                         message,
-                        () -> admitAndRoute(tx, address, routing, message, context, artemis));
+                        withoutPrefix(named),
+                        settings,
+                        session.commitsEachSend() ? null : tx);
+        return admitted;
+    }
+
+    RoutingStatus end(RoutingStatus status) {
+        MessageRouter.of(server).endSend(session.routerContext(), status);
+        return status;
+    }
+
+    /** Ends a rejected send. It returns normally if the message has become a dead letter. */
+    RoutingStatus fail(@Nullable Transaction tx, @Nullable SimpleString address, Message message, Exception rejection)
+            throws Exception {
+        MessageRouter.of(server).failSend(session.routerContext(), rejection);
+        if (rejection instanceof ActiveMQSecurityException denial) {
+            usage.connection().noteRejectedSend(denial);
+        }
+        var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
+        new RejectedSends(server, session, admission.sendPolicy())
+                .settleOrThrow(tx, named == null ? null : session.removePrefix(named), message, rejection);
+        return RoutingStatus.OK;
     }
 
     /** Rejects the message of a producer that exceeds the limit on producers. */
     RoutingStatus rejectUncounted(@Nullable Transaction tx, Message message, LimitExceededException reason)
             throws Exception {
-        return new RejectedSends(server, session, admission.sendPolicy()).run(tx, null, message, () -> {
-            throw failTransaction(tx, usage.connection().reportToClient(reason));
-        });
+        new RejectedSends(server, session, admission.sendPolicy())
+                .settleOrThrow(
+                        tx,
+                        null,
+                        message,
+                        failTransaction(tx, usage.connection().reportToClient(reason)));
+        return RoutingStatus.OK;
     }
 
     /** Discards a message that was sent in a failed transaction. */
@@ -80,36 +116,6 @@ record SessionSendRules(
             throw usage.connection().reportToClient(reason);
         }
         return RoutingStatus.OK;
-    }
-
-    private RoutingStatus admitAndRoute(
-            @Nullable Transaction tx,
-            @Nullable SimpleString address,
-            RoutingType routing,
-            Message message,
-            RoutingContext context,
-            Sender artemis)
-            throws Exception {
-        var admitted = admit(tx, address, routing, message);
-        if (admitted.isEmpty()) {
-            return RoutingStatus.OK;
-        }
-        var named = admitted.get();
-        if (CompositeAddress.isFullyQualified(named)) {
-            // Artemis would reuse the queues of the previous message to this address, whatever queue this one names.
-            context.clear();
-        }
-        var typeOfPrefix = session.getRoutingTypeFromPrefix(named, null);
-        if (typeOfPrefix != null) {
-            RoutingTypes.decide(message, typeOfPrefix);
-        }
-        return MessageRouter.of(server)
-                .send(
-                        message,
-                        withoutPrefix(named),
-                        context,
-                        session.commitsEachSend() ? null : tx,
-                        () -> artemis.sendTo(named));
     }
 
     /** Artemis removes the queue of a qualified name together with the acceptor's prefix. */

@@ -17,9 +17,11 @@ import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
+import io.quorummq.core.artemis.queue.routing.RouterContext;
 import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.security.xa.SessionResourceManager;
 import io.quorummq.core.artemis.security.xa.XaErrors;
+import io.quorummq.core.artemis.storage.HeldBody;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
@@ -32,7 +34,6 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
-import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -63,13 +64,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A request resolves its name to a {@link ResolvedName}, and then goes to Artemis, goes to another shard, or finds nothing.
  * {@link ProtocolRules} has the differences between the protocols.
  */
-public final class TenantSession extends ServerSessionImpl implements SendTransaction.CommitMode {
+public final class TenantSession extends ServerSessionImpl implements SendTransaction.CommitMode, RouterContext.Owner {
     private final ClientAdmission admission;
     private final SessionNameResolver names;
     private final ProtocolRules protocol;
     private final SessionShardRules shardRules;
     private final SessionQueueRules queueRules;
     private final SessionSendRules sendRules;
+    private final RouterContext routerContext = new RouterContext();
     private final SessionUsage usage;
     private final ReconnectTokens reconnectTokens;
     private final SessionResourceManager resources;
@@ -528,18 +530,21 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         } catch (LimitExceededException tooMany) {
             return sendRules.rejectUncounted(tx, message, tooMany);
         }
+        IncomingBody.Router router =
+                whole -> route(tx, address, routing, whole, direct, sender, noAutoCreateQueue, context);
         if (tx == null || autoCommitSends) {
-            return route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
+            return IncomingBody.route(this, message, router);
         }
         var open = track(tx);
         return open.perform(() -> {
             var failure = open.failure();
             return failure.isPresent()
                     ? sendRules.discard(message, failure.get())
-                    : route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
+                    : IncomingBody.route(this, message, router);
         });
     }
 
+    @SuppressWarnings("try") // The body is held but not otherwise referenced.
     private RoutingStatus route(
             @Nullable Transaction tx,
             @Nullable SimpleString address,
@@ -548,24 +553,24 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean direct,
             String sender,
             boolean noAutoCreateQueue,
-            RoutingContext context)
+            RoutingContext settings)
             throws Exception {
-        try {
-            return IncomingBody.route(
-                    this,
-                    message,
-                    whole -> sendRules.send(
-                            tx,
-                            address,
-                            routing,
-                            whole,
-                            context,
-                            admitted -> super.send(
-                                    tx, admitted, routing, whole, direct, sender, noAutoCreateQueue, context)));
-        } catch (ActiveMQSecurityException denial) {
-            usage.connection().noteRejectedSend(denial);
-            throw denial;
+        try (var body = HeldBody.of(message)) {
+            try {
+                var to = sendRules.begin(tx, address, routing, message, settings);
+                return to.isEmpty()
+                        ? RoutingStatus.OK
+                        : sendRules.end(super.send(
+                                tx, to.get(), routing, message, direct, sender, noAutoCreateQueue, routerContext));
+            } catch (Exception rejection) {
+                return sendRules.fail(tx, address, message, rejection);
+            }
         }
+    }
+
+    @Override
+    public RouterContext routerContext() {
+        return routerContext;
     }
 
     private OpenTransaction track(Transaction transaction) {

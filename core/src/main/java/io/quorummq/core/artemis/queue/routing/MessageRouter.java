@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.routing;
 
-import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
@@ -11,7 +10,8 @@ import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.queue.MessageEnd;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -43,35 +43,36 @@ public final class MessageRouter implements SendStep {
     /** Ends a cycle of diverts before the stack does. */
     private static final int DEPTH_MAX = 64;
 
-    private static final ThreadLocal<ThreadState> THREAD = ThreadLocal.withInitial(ThreadState::new);
-
     private final ActiveMQServer server;
     private final TargetInspector targets;
     private final UnstoredMessages unstored;
+    private final QueueSelection selection;
+    private volatile BooleanSupplier isFederating = () -> false;
 
     /** The server of an engine. */
     public interface Owner {
         MessageRouter router();
     }
 
-    private static final class ThreadState {
-        private @Nullable Routing current;
-        private Origin expected = Origin.OTHER;
-    }
-
     public MessageRouter(ActiveMQServer server, UnstoredMessages unstored) {
         this.server = server;
         this.targets = new TargetInspector(server);
         this.unstored = unstored;
+        this.selection = new QueueSelection(server, targets, unstored);
     }
 
     public static MessageRouter of(ActiveMQServer server) {
         return ((Owner) server).router();
     }
 
+    /** Sets the test for whether core federation is storing a message on the calling thread. */
+    public void recognizeFederationBy(BooleanSupplier isStoring) {
+        isFederating = isStoring;
+    }
+
     /** Routes a message to its address, unless it is a duplicate. */
     public RoutingOutcome route(Message message, Origin origin, RoutingContext context) throws Exception {
-        return route(new Routing(origin, message, context, context.getTransaction()));
+        return run(Routing.begin(origin, message, context), true);
     }
 
     /**
@@ -92,11 +93,11 @@ public final class MessageRouter implements SendStep {
         }
         context.setRoutingType(queue.getRoutingType());
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
-        var routing = new Routing(origin, stored, context, context.getTransaction());
+        var routing = Routing.begin(origin, stored, context);
         routing.dropsQueueName = isQualified;
         if (!isQualified
                 || !server.getConfiguration().getWildcardConfiguration().isWild(queue.getAddress())) {
-            return route(routing);
+            return run(routing, true);
         }
         // Artemis looks up no queues for a wildcard address.
         routing.only = server.getPostOffice().getAddressManager().getBinding(queue.getName());
@@ -106,13 +107,7 @@ public final class MessageRouter implements SendStep {
             return new NotStored(
                     routing.only == null ? MessageEnd.UNROUTABLE : MessageEnd.FILTERED, routing.address, queue);
         }
-        transfer(routing, false, routing.only);
-        return routing.outcome();
-    }
-
-    private RoutingOutcome route(Routing routing) throws Exception {
-        var status = run(routing, () -> server.getPostOffice().route(routing.message, routing.context, false));
-        return status == RoutingStatus.DUPLICATED_ID ? RoutingOutcome.Accepted.DUPLICATE : routing.outcome();
+        return run(routing, false);
     }
 
     /**
@@ -122,37 +117,66 @@ public final class MessageRouter implements SendStep {
      */
     public RoutingOutcome transfer(Message message, Origin origin, RoutingContext context, @Nullable Binding only)
             throws Exception {
-        var routing = new Routing(origin, message, context, context.getTransaction());
+        var routing = Routing.begin(origin, message, context);
         routing.only = only;
-        transfer(routing, false, only);
+        return run(routing, false);
+    }
+
+    private RoutingOutcome run(Routing routing, boolean rejectsDuplicates) throws Exception {
+        RoutingStatus status;
+        try {
+            status = server.getPostOffice()
+                    .route(routing.message, routing.context, false, rejectsDuplicates, routing.only);
+        } catch (Exception e) {
+            fail(routing, e);
+            throw e;
+        }
+        if (status == RoutingStatus.DUPLICATED_ID) {
+            unstored.addDuplicate(routing);
+            return RoutingOutcome.Accepted.DUPLICATE;
+        }
         return routing.outcome();
     }
 
-    RoutingStatus transfer(Routing routing, boolean rejectsDuplicates, @Nullable Binding binding) throws Exception {
-        return run(
-                routing,
-                () -> server.getPostOffice()
-                        .route(routing.message, routing.context, false, rejectsDuplicates, binding));
+    private void fail(Routing routing, Exception failure) {
+        unstored.deleteSpares(routing.root);
+        routing.releaseDuplicateId(failure);
     }
 
     /**
-     * Lets a session route the message of its client.
+     * Prepares the context in which a session lets Artemis send the message of its client. The session must then call
+     * {@link #endSend} or {@link #failSend}.
      *
      * @param address the address as the session has resolved it
+     * @param settings the context that the protocol has passed to the session
      * @param tx the transaction, or null if the send is not part of one
      */
-    public RoutingStatus send(
+    public void beginSend(
+            RouterContext context,
             Message message,
             SimpleString address,
-            RoutingContext context,
-            @Nullable Transaction tx,
-            Callable<RoutingStatus> session)
-            throws Exception {
+            RoutingContext settings,
+            @Nullable Transaction tx) {
         var isManagement = address.equals(server.getConfiguration().getManagementAddress());
-        var routing = new Routing(isManagement ? Origin.OTHER : Origin.CLIENT, message, context, tx);
-        routing.address = address;
+        context.sendAs(settings);
         context.setTransaction(tx); // It still has that of the previous send.
-        return run(routing, session);
+        context.routing = new Routing(isManagement ? Origin.OTHER : Origin.CLIENT, message, context, tx, null, null);
+        context.routing.address = address;
+    }
+
+    public void endSend(RouterContext context, RoutingStatus status) {
+        if (status == RoutingStatus.DUPLICATED_ID) {
+            unstored.addDuplicate(Objects.requireNonNull(context.routing));
+        }
+        context.routing = null;
+    }
+
+    /** Does nothing unless a send has begun. */
+    public void failSend(RouterContext context, Exception failure) {
+        if (context.routing != null) {
+            fail(context.routing, failure);
+            context.routing = null;
+        }
     }
 
     /**
@@ -172,10 +196,10 @@ public final class MessageRouter implements SendStep {
         }
     }
 
-    /** Returns the address that this thread has passed to {@link #send}. */
-    public SimpleString addressOfSend(Message message) {
-        var current = THREAD.get().current;
-        return current == null ? message.getAddressSimpleString() : current.address;
+    /** Returns the address that the session has passed to {@link #beginSend}. */
+    public SimpleString addressOfSend(ServerSession session, Message message) {
+        var routing = session instanceof RouterContext.Owner owner ? owner.routerContext().routing : null;
+        return routing == null ? message.getAddressSimpleString() : routing.address;
     }
 
     /** Routes the copy that a divert or a subscription has made. Its outcome becomes a part of the original's. */
@@ -195,35 +219,34 @@ public final class MessageRouter implements SendStep {
             DeadLetterHistory.keepExpirySource(original.message, copy);
         }
         // Artemis routes a notification under a lock with which the creation of a dead-letter queue could deadlock.
-        var isNotification = original.root.origin == Origin.OTHER
-                && original.root.address.equals(server.getConfiguration().getManagementNotificationAddress());
+        var isNotification = original.root.origin == Origin.OTHER && isNotification(original.root.address);
         try {
-            if (original.depth >= DEPTH_MAX) {
-                UnstoredMessages.deleteBody(copy);
-                throw abort(
-                        original.root,
-                        new ActiveMQIllegalStateException(
-                                "the message to " + original.root.address + " was copied more than " + DEPTH_MAX
-                                        + " times in a row; look for a cycle of diverts"));
-            }
-            run(
-                    new Routing(
-                            isNotification ? Origin.OTHER : origin,
-                            copy,
-                            context,
-                            context.getTransaction(),
-                            original,
-                            divert),
-                    () -> {
-                        if (context.getServerSession() != null && context.getRoutingType() == RoutingType.ANYCAST) {
-                            createQueueDespiteListeners(
-                                    context.getServerSession(), context.getAddress(copy), context.getTransaction());
-                        }
-                        return server.getPostOffice().route(copy, context, false);
-                    });
+            var routing = original.beginCopy(isNotification ? Origin.OTHER : origin, copy, context, divert);
+            admitCopy(routing);
+            run(routing, true);
         } catch (Exception e) {
             // The original is stored after its copies, so it fails with them.
             UnstoredMessages.deleteBody(original.message);
+            throw e;
+        }
+    }
+
+    private void admitCopy(Routing copy) throws Exception {
+        var context = copy.context;
+        try {
+            if (copy.depth > DEPTH_MAX) {
+                throw abort(
+                        copy.root,
+                        new ActiveMQIllegalStateException(
+                                "the message to " + copy.root.address + " was copied more than " + DEPTH_MAX
+                                        + " times in a row; look for a cycle of diverts"));
+            }
+            if (context.getServerSession() != null && context.getRoutingType() == RoutingType.ANYCAST) {
+                createQueueDespiteListeners(context.getServerSession(), copy.address, copy.tx);
+            }
+        } catch (Exception e) {
+            UnstoredMessages.deleteBody(copy.message);
+            fail(copy, e);
             throw e;
         }
     }
@@ -243,40 +266,10 @@ public final class MessageRouter implements SendStep {
         }
     }
 
-    private RoutingStatus run(Routing routing, Callable<RoutingStatus> artemis) throws Exception {
-        var thread = THREAD.get();
-        var outer = thread.current;
-        thread.current = routing;
-        try {
-            var status = artemis.call();
-            if (status == RoutingStatus.DUPLICATED_ID) {
-                unstored.addDuplicate(routing);
-            }
-            return status;
-        } catch (Exception e) {
-            unstored.deleteSpares(routing.root);
-            routing.releaseDuplicateId(e);
-            throw e;
-        } finally {
-            thread.current = outer;
-        }
-    }
-
-    /** Names the origin of the messages that Artemis itself routes on this thread, until it is reset to {@code OTHER}. */
-    public static void expect(Origin origin) {
-        THREAD.get().expected = origin;
-    }
-
-    static Origin expected() {
-        return THREAD.get().expected;
-    }
-
-    /** Returns the routing of a message that has not been stored yet. It begins one if Artemis routes on its own. */
+    /** Returns the routing of a message that has not been stored yet. */
     public Routing routingOf(Message message, RoutingContext context) {
-        var routing = find(message, context);
-        if (routing == null) {
-            routing = adopt(message, context);
-        }
+        var routing =
+                context instanceof RouterContext own && own.routing != null ? own.routing : adopt(message, context);
         // A session can replace the message, and a redirection replaces the context.
         routing.message = message;
         routing.context = context;
@@ -284,52 +277,38 @@ public final class MessageRouter implements SendStep {
         return routing;
     }
 
-    private static @Nullable Routing find(Message message, RoutingContext context) {
-        var current = THREAD.get().current;
-        if (current != null && current.context == context) {
-            return current;
+    /**
+     * Follows a message for which Artemis has created the context: one of federation, a mirror or a plugin, a notification,
+     * or one that it redirects. Only the message can carry its routing then.
+     */
+    private Routing adopt(Message message, RoutingContext context) {
+        if (message.getUserContext(Routing.class) instanceof Routing noted
+                && (noted.context == context || noted.isRedirected)) {
+            return noted;
         }
-        return message.getUserContext(Routing.class) instanceof Routing noted
-                        && (noted.context == context || noted.isRedirected)
-                ? noted
-                : null;
-    }
-
-    private static Routing adopt(Message message, RoutingContext context) {
-        var routing = expected() == Origin.FEDERATION && THREAD.get().current == null
-                ? new Routing(Origin.FEDERATION, message, context, null)
-                : new Routing(Origin.OTHER, message, context, context.getTransaction());
+        var routing = isFederating.getAsBoolean()
+                        && !context.isMirrorDisabled()
+                        && !isNotification(context.getAddress(message))
+                ? new Routing(Origin.FEDERATION, message, context, null, null, null)
+                : new Routing(Origin.OTHER, message, context, context.getTransaction(), null, null);
         message.setUserContext(Routing.class, routing);
         return routing;
+    }
+
+    private boolean isNotification(SimpleString address) {
+        return server.getConfiguration().getManagementNotificationAddress().equals(address);
     }
 
     @Override
     public void beforeStore(Message message, RoutingContext context) throws ActiveMQException {
         var routing = routingOf(message, context);
         try {
-            var hasNoQueue = context.getQueueCount() == 0;
-            if (hasNoQueue && isRedirectedByArtemis(routing)) {
+            if (context.getQueueCount() == 0 && selection.isRedirectedByArtemis(routing)) {
                 routing.isRedirected = true;
                 message.setUserContext(Routing.class, routing);
                 return;
             }
-            if (!hasNoQueue && routing.origin == Origin.RETRY && routing.only != null && !routing.isRedirected) {
-                routing.only.route(message, context.clear().setReusable(false));
-            }
-            if (!hasNoQueue && routing.dropsQueueName && !routing.isRedirected) {
-                // The filters of automatic dead-letter and expiry queues expect the bare address.
-                message.setAddress(routing.address);
-            }
-            preferAutomaticQueue(routing);
-            var isReached = targets.isReached(routing);
-            if (!isReached && !routing.isReplaced && routing.origin != Origin.OTHER) {
-                noteMiss(routing);
-            }
-            if (leaveOutFullAddresses(routing) ? targets.isReached(routing) : isReached) {
-                routing.root.stored++;
-            } else if (routing.decidesLeaving()) {
-                leaveOutListeners(routing);
-            }
+            selection.beforeStore(routing);
             if (!routing.isCopy()) {
                 unstored.settle(routing);
             }
@@ -337,107 +316,6 @@ public final class MessageRouter implements SendStep {
             UnstoredMessages.deleteBody(message);
             throw abort(routing.root, e);
         }
-    }
-
-    /** Notes that no target has taken the message. Listeners get it only if that is all that becomes of it. */
-    private void noteMiss(Routing routing) throws ActiveMQException {
-        var isHeard = routing.context.getQueueCount() > 0;
-        if (isHeard && routing.context.getRoutingType() == RoutingType.MULTICAST && !routing.leavesQueue()) {
-            return;
-        }
-        if (routing.origin == Origin.EXPIRY
-                && !routing.isRedirected
-                && QueueAddress.targetsOf(server, routing.address).isEmpty()) {
-            // Artemis would have discarded the message if no listener were bound to the expiry address.
-            routing.root.stored++;
-            return;
-        }
-        var failure = targets.whyNoQueue(routing).orElse(null);
-        if (failure == null) {
-            return;
-        }
-        var action = routing.origin.actionFor(failure.reason());
-        if (isHeard && failure.reason() == MessageEnd.NO_SUBSCRIBER) {
-            action = Origin.Action.NONE;
-        } else if (isHeard && isRedirectedByArtemis(routing)) {
-            // Artemis takes the listeners for a route.
-            action = Origin.Action.DEAD_LETTER;
-        }
-        unstored.add(routing, failure, action);
-        if (action == Origin.Action.REJECT || action == Origin.Action.DEAD_LETTER) {
-            leaveOutListeners(routing);
-        }
-    }
-
-    private static void leaveOutListeners(Routing routing) {
-        routing.context.clear().setReusable(false);
-    }
-
-    /** A listener that is full misses the message, which has no other consequence. */
-    private Origin.Action actionIfFull(Queue queue, Routing routing) {
-        return targets.isListener(queue, routing)
-                ? Origin.Action.DROP
-                : routing.origin.actionFor(MessageEnd.ADDRESS_FULL);
-    }
-
-    private boolean isRedirectedByArtemis(Routing routing) {
-        var isDirect = routing.origin == Origin.MOVE
-                || routing.dropsQueueName
-                || (routing.only != null && routing.origin != Origin.RETRY);
-        return !isDirect && !routing.isRedirected && !routing.isReplaced && targets.redirects(routing.address);
-    }
-
-    /** Keeps a dead letter or an expired message that has an automatic queue out of the general queue of the address. */
-    private static void preferAutomaticQueue(Routing routing) {
-        var context = routing.context;
-        if (context.getQueueCount() < 2 || !(routing.leavesQueue() || routing.origin == Origin.FORWARDED)) {
-            return;
-        }
-        var queues = queuesOf(context);
-        if (queues.stream()
-                .anyMatch(queue -> QueueAddress.collectedAddress(queue).isPresent())) {
-            context.clear().setReusable(false);
-            queues.stream()
-                    .filter(queue -> !QueueAddress.isPlain(queue))
-                    .forEach(queue -> context.addQueue(queue.getAddress(), queue));
-        }
-    }
-
-    /**
-     * Keeps a message from full addresses where Artemis would do more harm: it fails the transaction, which other moved
-     * messages share, and deletes the body of a large message, which other addresses share.
-     *
-     * @return whether a queue was left out
-     */
-    private boolean leaveOutFullAddresses(Routing routing) throws ActiveMQException {
-        var context = routing.context;
-        var sharesBody = routing.message.isLargeMessage()
-                && context.getContexListing().size() > 1
-                && !routing.message.hasScheduledDeliveryTime();
-        if (!routing.leavesQueue() && !sharesBody) {
-            return false;
-        }
-        var queues = queuesOf(context);
-        var full = queues.stream()
-                .filter(queue -> !InternalQueues.OUTBOX.include(queue.getName()))
-                .filter(queue -> queue.getPagingStore() instanceof EnginePagingStore pages
-                        && (pages.dropsMessages() || (routing.leavesQueue() && pages.rejectsMessages())))
-                .toList();
-        if (full.isEmpty()) {
-            return false;
-        }
-        context.clear().setReusable(false);
-        for (var queue : queues) {
-            if (full.contains(queue)) {
-                unstored.add(
-                        routing,
-                        new NotStored(MessageEnd.ADDRESS_FULL, queue.getAddress(), queue),
-                        actionIfFull(queue, routing));
-            } else {
-                context.addQueue(queue.getAddress(), queue);
-            }
-        }
-        return true;
     }
 
     /** Fails the caller's transaction, as Artemis does for a full address. */
@@ -461,30 +339,21 @@ public final class MessageRouter implements SendStep {
 
     @Override
     public void onSendFailure(ServerSession session, @Nullable Transaction tx, Message message, Exception failure) {
-        var current = THREAD.get().current;
-        if (current != null) {
-            current.releaseDuplicateId(failure);
+        // The next step needs the duplicate id to be released already.
+        if (session instanceof RouterContext.Owner owner) {
+            failSend(owner.routerContext(), failure);
         }
     }
 
     @Override
     public void afterStore(Message message, RoutingContext context, RoutingStatus result) {
-        var full = EnginePagingStore.addressesThatDropped(message);
-        var routing = full.isEmpty() || result != RoutingStatus.OK ? null : find(message, context);
-        if (routing != null) {
-            var dropped = queuesOf(context).stream()
-                    .filter(queue -> full.contains(queue.getAddress()))
-                    .toList();
-            if (!dropped.stream().allMatch(queue -> targets.isListener(queue, routing))) {
-                routing.root.stored--;
-            }
-            dropped.forEach(queue -> unstored.addDropped(
-                    routing,
-                    new NotStored(MessageEnd.ADDRESS_FULL, queue.getAddress(), queue),
-                    actionIfFull(queue, routing)));
-        }
-        if (message.getUserContext(Routing.class) != null) {
+        var routing = context instanceof RouterContext own ? own.routing : null;
+        if (routing == null && message.getUserContext(Routing.class) instanceof Routing adopted) {
             message.setUserContext(Routing.class, null);
+            routing = adopted;
+        }
+        if (routing != null && result == RoutingStatus.OK) {
+            selection.afterStore(routing);
         }
     }
 

@@ -60,10 +60,6 @@ public final class Routing {
             Routing routing,
             @Nullable Message spare) {}
 
-    Routing(Origin origin, Message message, RoutingContext context, @Nullable Transaction tx) {
-        this(origin, message, context, tx, null, null);
-    }
-
     Routing(
             Origin origin,
             Message message,
@@ -81,6 +77,20 @@ public final class Routing {
         this.hasQueueId = origin == Origin.RETRY && message.getExtraBytesProperty(Message.HDR_ROUTE_TO_IDS) != null;
         this.root = parent == null ? this : parent.root;
         this.depth = parent == null ? 0 : parent.depth + 1;
+    }
+
+    /** Begins the routing of an original, in a context of its own with the given settings. */
+    static Routing begin(Origin origin, Message message, RoutingContext settings) {
+        var context = new RouterContext(settings);
+        context.routing = new Routing(origin, message, context, context.getTransaction(), null, null);
+        return context.routing;
+    }
+
+    /** Works like {@link #begin} for a copy of this message. */
+    Routing beginCopy(Origin kind, Message copy, RoutingContext settings, Divert maker) {
+        var own = new RouterContext(settings);
+        own.routing = new Routing(kind, copy, own, own.getTransaction(), this, maker);
+        return own.routing;
     }
 
     public Origin origin() {
@@ -141,7 +151,8 @@ public final class Routing {
 
     /** Returns whether the message is for one queue, which is then its target whatever its kind. */
     boolean namesQueue() {
-        return ((only != null || hasQueueId) && !isRedirected)
+        return only != null
+                || (hasQueueId && !isRedirected)
                 || dropsQueueName
                 || CompositeAddress.isFullyQualified(message.getAddress());
     }
@@ -155,8 +166,11 @@ public final class Routing {
         return root.origin.source() == Origin.Source.QUEUE;
     }
 
-    /** Returns the outcome so far. Must be called on the root. */
+    /** Returns the outcome so far. That of a copy is part of its root's. */
     RoutingOutcome outcome() {
+        if (isCopy()) {
+            return root.outcome();
+        }
         var stays = stored == 0 && leavesQueue();
         for (var failure : failures) {
             if (stays || failure.action() == Origin.Action.REJECT) {

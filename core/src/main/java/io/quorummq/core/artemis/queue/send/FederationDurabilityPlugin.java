@@ -2,8 +2,6 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.SendStep;
-import io.quorummq.core.artemis.queue.routing.MessageRouter;
-import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,7 +37,11 @@ public final class FederationDurabilityPlugin implements ActiveMQServerFederatio
     public void beforeFederatedQueueConsumerMessageHandled(FederatedQueueConsumer consumer, Message message) {
         end();
         storing.put(Thread.currentThread(), new StorageOperation(server));
-        MessageRouter.expect(Origin.FEDERATION);
+    }
+
+    /** Returns whether the calling thread is storing a federated message. */
+    public boolean isStoring() {
+        return storing.containsKey(Thread.currentThread());
     }
 
     /** Waits until a federated message is durable. An exception thrown here leaves the message on the other broker. */
@@ -66,7 +68,6 @@ public final class FederationDurabilityPlugin implements ActiveMQServerFederatio
     }
 
     private void end() {
-        MessageRouter.expect(Origin.OTHER);
         var operation = storing.remove(Thread.currentThread());
         if (operation != null) {
             operation.close();

@@ -13,11 +13,9 @@ import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
 import io.quorummq.core.artemis.storage.HeldBody;
 import io.quorummq.core.artemis.tenant.TenantResolver;
-import java.util.concurrent.Callable;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
@@ -37,33 +35,25 @@ public record RejectedSends(ActiveMQServer server, ServerSession session, SendPo
     private static final int CAUSE_CHARACTERS_MAX = 300;
 
     /**
-     * Runs a send. It returns normally if a dead letter was stored and the client has no use for the error.
+     * Throws the rejection of a send, unless a dead letter was stored and the client has no use for the error. The caller
+     * must have {@linkplain HeldBody held the body} since before the send.
      *
      * @param address the destination without the acceptor's prefix
      */
-    @SuppressWarnings("try") // The body is held but not otherwise referenced.
-    public RoutingStatus run(
-            @Nullable Transaction tx, @Nullable SimpleString address, Message message, Callable<RoutingStatus> send)
+    public void settleOrThrow(
+            @Nullable Transaction tx, @Nullable SimpleString address, Message message, Exception rejection)
             throws Exception {
-        try (var body = HeldBody.of(message)) {
-            try {
-                return send.call();
-            } catch (Exception rejection) {
-                if (SendTransaction.includesSend(session, tx)) {
-                    if (rejection instanceof ActiveMQException known
-                            && confirmationOf(message) != Confirmation.AWAITED) {
-                        SendTransaction.fail(session, tx, known);
-                    }
-                    throw rejection;
-                }
-                if (!settle(address, message, rejection)) {
-                    throw rejection;
-                }
-                UnstoredMessages.deleteBody(message);
-                message.setUserContext(RejectedSends.class, true);
-                return RoutingStatus.OK;
+        if (SendTransaction.includesSend(session, tx)) {
+            if (rejection instanceof ActiveMQException known && confirmationOf(message) != Confirmation.AWAITED) {
+                SendTransaction.fail(session, tx, known);
             }
+            throw rejection;
         }
+        if (!settle(address, message, rejection)) {
+            throw rejection;
+        }
+        UnstoredMessages.deleteBody(message);
+        message.setUserContext(RejectedSends.class, true);
     }
 
     /** Settles an unconfirmed message that was rejected before a session had it. All sessions of a client have one user. */

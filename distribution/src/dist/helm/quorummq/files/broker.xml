@@ -26,8 +26,8 @@
     <journal-compact-min-files>5</journal-compact-min-files>
 
     <!--
-      Sends are rejected when the disk that holds data/ has less free space than this; receives and deletes continue. Below half of
-      this value, the node deletes data/reserve (a quarter of this value) and, if that is not enough, leaves replication until space is freed.
+      Sends are rejected when the disk that holds data/ has less free space than this; receives and deletes continue. Below a quarter
+      of this value, the node closes its files and deletes data/reserve (another quarter), with which it can reopen for consumers and purges.
     -->
     <min-disk-free>256M</min-disk-free>
     <disk-scan-period>500</disk-scan-period>

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a real node whose disk is filled by another process while clients send. Below the free-space limit, producers
- * are rejected and consumers continue. When the disk is completely full, the node stops participating. Everything
- * resumes automatically when space is freed.
+ * are rejected and consumers continue. When the disk is completely full, the node closes, and reopens on its reserve.
+ * Everything resumes automatically when space is freed.
  */
 @LongGroup.Limits
 class DiskFullIT {
@@ -101,6 +101,9 @@ class DiskFullIT {
                 assertThat(sender).succeedsWithin(Duration.ofSeconds(30)).isNotNull();
                 await().atMost(Duration.ofSeconds(30))
                         .until(() -> node.output().contains("stops participating in the cluster"));
+                await().atMost(Duration.ofSeconds(40))
+                        .untilAsserted(() -> assertThatThrownBy(() -> send(cmq, "refused-http"))
+                                .hasStackTraceContaining("min-disk-free"));
                 assertThat(node.isAlive()).isTrue();
                 node.disk().freeSpace();
                 await().atMost(Duration.ofSeconds(40)).ignoreExceptions().until(() -> {

@@ -197,6 +197,7 @@ final class NodeAssembly {
     private List<NodeService> process(InstanceDirectoryLock lock) {
         return List.of(
                 NodeService.closing(lock::close),
+                NodeService.starting(shared.disk()::beforeStart),
                 NodeService.closing(metrics::close),
                 new StartupChecks(node, tls),
                 new MemoryMonitor(node.alarm(), System::nanoTime),

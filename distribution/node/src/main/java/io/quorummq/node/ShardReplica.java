@@ -173,11 +173,13 @@ final class ShardReplica implements ManagedReplica {
                 node.budgetPerShard(replicaCount()),
                 node.alarm(),
                 new ReplicatedStorage(
-                        files,
-                        shard.id().groupId(),
-                        node.home().data(),
-                        new ShardHistory(shared.shards(), featureLevel())
-                                .firstStorageId(files, shard, node.wall().instant())),
+                                files,
+                                shard.id().groupId(),
+                                node.home().data(),
+                                new ShardHistory(shared.shards(), featureLevel())
+                                        .firstStorageId(
+                                                files, shard, node.wall().instant()))
+                        .fullWhile(shard.raft()::isMajorityFull),
                 shared.metadata().credentials(),
                 shard.queueClock(),
                 node.random(),

@@ -50,7 +50,8 @@ public record BindingsWarmup(Storage storage, LeaderFiles files, BooleanSupplier
     }
 
     private void load(Engine engine) throws Exception {
-        var manager = new ReplicatedStorageManager(engine, new FencingErrorListener(files), new File("."), 0);
+        var manager =
+                new ReplicatedStorageManager(engine, new FencingErrorListener(files), new File("."), 0, () -> false);
         manager.start();
         try {
             var queues = new ArrayList<QueueBindingInfo>();

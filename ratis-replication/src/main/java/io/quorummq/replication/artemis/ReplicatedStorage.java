@@ -7,6 +7,7 @@ import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
@@ -25,6 +26,7 @@ public final class ReplicatedStorage implements Storage {
     private final UUID group;
     private final Path disk;
     private final long firstId;
+    private BooleanSupplier isMajorityFull = () -> false;
 
     /**
      * Creates the storage.
@@ -42,12 +44,18 @@ public final class ReplicatedStorage implements Storage {
         this.disk = disk;
     }
 
+    /** Makes the engine reject producers also while the disks of the other replicas are full. Must precede its start. */
+    public ReplicatedStorage fullWhile(BooleanSupplier isMajorityFull) {
+        this.isMajorityFull = isMajorityFull;
+        return this;
+    }
+
     @Override
     public StorageManager storageManager(Engine engine) {
         var config = engine.server().getConfiguration();
         enforceReplicationSettings(config);
         requireSameFileSize(errors.files(), config.getJournalFileSize());
-        return new ReplicatedStorageManager(engine, errors, disk.toFile(), firstId);
+        return new ReplicatedStorageManager(engine, errors, disk.toFile(), firstId, isMajorityFull);
     }
 
     /**

@@ -8,10 +8,12 @@ import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
@@ -44,6 +46,7 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     private final LeaderFiles files;
     private final long pruneAfterBytes;
     private final long firstId;
+    private final BooleanSupplier isMajorityFull;
 
     /** Set by {@link #init}, so an initializer would overwrite it. */
     private @Nullable ArtemisExecutor appends;
@@ -51,11 +54,17 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     /** The IDs of new queues, keyed by the transaction that Artemis has yet to commit. */
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
 
-    ReplicatedStorageManager(Storage.Engine engine, FencingErrorListener errors, File local, long firstId) {
+    ReplicatedStorageManager(
+            Storage.Engine engine,
+            FencingErrorListener errors,
+            File local,
+            long firstId,
+            BooleanSupplier isMajorityFull) {
         super(engine, errors);
         this.local = local;
         this.files = errors.files();
         this.firstId = firstId;
+        this.isMajorityFull = isMajorityFull;
         // The page cache is still empty while the journal is loaded, so its share of the heap can be used.
         this.pruneAfterBytes = engine.paging().budget().bytes(Share.PAGE_CACHE);
     }
@@ -199,6 +208,7 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     /** Monitors the disk of the replicated files, because that is the disk that can fill up. */
     @Override
     public void injectMonitor(FileStoreMonitor monitor) throws Exception {
-        monitor.addStore(local);
+        monitor.addStore(new ShardFileStore(Files.getFileStore(local.toPath()), isMajorityFull));
+        monitor.tick(); // Artemis would accept producers until the first period has passed.
     }
 }

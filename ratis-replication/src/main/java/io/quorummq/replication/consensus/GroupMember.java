@@ -66,6 +66,19 @@ public interface GroupMember extends AutoCloseable {
     /** Returns whether this leader confirms writes with two copies although its settings ask for three. */
     boolean isThirdCopyMissing();
 
+    /** Returns whether this leader can commit a write only with a follower that is below its {@code min-disk-free}. */
+    default boolean isMajorityFull() {
+        return false;
+    }
+
+    /** Returns whether this closed member is needed, because no majority of the members is open and has room. Waits for their responses. */
+    default boolean isNeeded() {
+        return true;
+    }
+
+    /** Replaces the files of this closed member with those of another if that leaves enough free space, and waits for that. */
+    default void refreshToFreeSpace() throws IOException, InterruptedException {}
+
     /** Returns the current replication metrics. They are also available while the member is closed. */
     ReplicationMetricsSnapshot figures();
 

@@ -24,6 +24,9 @@ final class LogPurger {
     private volatile boolean kept;
     private long purgedIndex = -1;
 
+    /** Whether space was low since the last checkpoint. The next one may free some, but its log goes as well. */
+    private boolean wasLow;
+
     /**
      * Creates a purger.
      *
@@ -67,13 +70,16 @@ final class LogPurger {
 
     private long targetIndex() {
         var newest = checkpointIndex.getAsLong();
+        var isLow = wasLow || space.isLow();
+        wasLow = isLow;
         if (checkpoints.isEmpty() || newest > checkpoints.getLast()) {
+            wasLow = false;
             checkpoints.addLast(newest);
         }
         if (checkpoints.size() > keptCheckpoints + 1) {
             checkpoints.removeFirst();
         }
-        if (space.isLow()) {
+        if (isLow) {
             return newest;
         }
         return checkpoints.size() > keptCheckpoints ? checkpoints.getFirst() : -1;

@@ -54,7 +54,8 @@ public final class RaftMember implements GroupMember {
     private final Optional<SnapshotReceiver> installer;
     private final List<PeerService> services;
     private volatile MemberState standing = new Closed();
-    private boolean discarded;
+    private volatile Optional<ClosedMember> lastClosed = Optional.empty();
+    private volatile boolean discarded;
 
     /**
      * How a member is opened. A node may start without a persisted vote only while the group is being formed, or under
@@ -284,6 +285,7 @@ public final class RaftMember implements GroupMember {
         if (last.isPresent()) {
             standing = new Closed();
             try {
+                lastClosed = Optional.of(ClosedMember.of(lasting, last.get().snapshotTransfers()));
                 last.get().close();
             } catch (CloseTimeoutException e) {
                 standing = new Stuck(e);
@@ -499,6 +501,27 @@ public final class RaftMember implements GroupMember {
         return standing.running()
                 .filter(member -> member.client().thirdCopy().isMissing())
                 .isPresent();
+    }
+
+    @Override
+    public boolean isMajorityFull() {
+        return standing.running()
+                .filter(member -> member.disks().isMajorityFull())
+                .isPresent();
+    }
+
+    @Override
+    public boolean isNeeded() {
+        return part() != Participation.REMOVED
+                && lastClosed.map(ClosedMember::isNeeded).orElse(true);
+    }
+
+    @Override
+    public void refreshToFreeSpace() throws IOException, InterruptedException {
+        var closed = lastClosed;
+        if (closed.isPresent() && standing instanceof Closed && !discarded) {
+            closed.get().refresh();
+        }
     }
 
     /** Submits an entry directly, bypassing the leader's writer, to simulate a late submission from an earlier term. */

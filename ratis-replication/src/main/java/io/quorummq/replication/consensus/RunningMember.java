@@ -18,6 +18,7 @@ import io.quorummq.replication.ratis.LeaderContact;
 import io.quorummq.replication.ratis.PacedGrpc;
 import io.quorummq.replication.ratis.ProcessPauseMonitor;
 import io.quorummq.replication.ratis.RaftServerCloser;
+import io.quorummq.replication.snapshot.RetainedLog;
 import io.quorummq.replication.snapshot.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.time.ClusterTimeKeeper;
 import io.quorummq.replication.time.LeaderClockMonitor;
@@ -48,6 +49,7 @@ final class RunningMember {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
     private static final Duration TICK = Duration.ofMillis(200);
     private static final Duration LOOKUP_PERIOD = Duration.ofSeconds(2);
+    private static final Duration FULL_DISK_HAND_OVER_MAX = Duration.ofSeconds(10);
     private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(60);
 
     private final LocalNodeContext node;
@@ -65,6 +67,7 @@ final class RunningMember {
     private final LeaderRole leaderRole;
     private final DamagedLeaderMonitor unsound;
     private final CheckpointScheduler checkpoints;
+    private final MemberDisks disks;
     private final RatisCommittedLog entries;
     private final LogPurger purge;
     private final SnapshotTransferHandler snapshotTransfers;
@@ -72,6 +75,7 @@ final class RunningMember {
     private final ScheduledExecutorService lookups;
     private final IsolationCheck isolation;
     private final GroupCloseDetector end = new GroupCloseDetector();
+    private long handOverAt;
     private GroupCloseDetector.CloseReason verdict = GroupCloseDetector.CloseReason.GOING_ON;
 
     /**
@@ -126,7 +130,14 @@ final class RunningMember {
         time = timekeeping();
         leaderRole = newLeaderRole();
         unsound = new DamagedLeaderMonitor(shard, leaderRole, state::damaged);
-        checkpoints = new CheckpointScheduler(shard, node.settings(), machine.checkpoints(), client, ticker);
+        checkpoints = new CheckpointScheduler(
+                shard, node.settings(), machine.checkpoints(), client, node.space(), state, ticker);
+        disks = new MemberDisks(
+                node.self().id(),
+                member -> RetainedLog.of(
+                        node.peers(), member.peerAddress(), shard, node.self().id()),
+                ticker);
+        handOverAt = ticker.getAsLong();
         var figures = lasting.figures();
         var readers = new LogReaders(shard, ticker, figures::logBytes, node.space());
         entries = new RatisCommittedLog(division::getRaftLog, node.space(), readers, figures::bytesAfter);
@@ -256,6 +267,7 @@ final class RunningMember {
             purge.purge();
             snapshotTransfers.catchUp();
             checkpoints.requestIfDue();
+            checkDisks();
         } catch (RuntimeException | Error e) {
             // Ratis closes the log of a removed member before this node learns of the removal.
             if (e instanceof RuntimeException
@@ -267,6 +279,20 @@ final class RunningMember {
                     "Shard {}: a periodic check of the Raft group (elections, checkpoints and snapshot transfers) failed and will be retried",
                     shard,
                     e);
+        }
+    }
+
+    private void checkDisks() {
+        disks.poll(division.getInfo().isLeader() ? membership.members() : List.of());
+        var now = node.nanoTicker().getAsLong();
+        var successor = disks.successor();
+        if (successor.isPresent()
+                && leaderRole.leadership().isPresent()
+                && now - handOverAt >= 0
+                && node.space().isTooLowToLead()) {
+            LOG.warn("Shard {}: transferring leadership, because the disk of this node is nearly full", shard);
+            handOverAt = now + 3 * FULL_DISK_HAND_OVER_MAX.toNanos();
+            handOver(successor.get(), FULL_DISK_HAND_OVER_MAX);
         }
     }
 
@@ -334,6 +360,10 @@ final class RunningMember {
 
     GroupClient client() {
         return client;
+    }
+
+    MemberDisks disks() {
+        return disks;
     }
 
     CheckpointScheduler checkpoints() {

@@ -1,25 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.disk;
 
+import io.quorummq.replication.snapshot.DiskSpace;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prevents a full disk from causing a node failure. As free space shrinks, the node first rejects sends, then releases
- * its reserved space and steps down, and finally closes. When space becomes available again, it reopens and accepts
- * sends automatically.
+ * Closes a node before its disk is completely full, and brings it back. Only an open node can consume messages or purge its log, so
+ * a closed one does not wait for space: it reopens on its reserve if that helps, and otherwise replaces its files with the newer
+ * ones of the nodes that went on without it.
  */
 public final class DiskGuard {
-    private final LongSupplier freeBytes;
-    private final DiskThresholds levels;
+    private static final Duration REOPEN_PAUSE_MIN = Duration.ofSeconds(1);
+    private static final Duration REOPEN_PAUSE_MAX = Duration.ofMinutes(5);
+    private static final Duration REFRESH_PAUSE = Duration.ofSeconds(15);
+
+    private final DiskSpace space;
     private final Reserve reserve;
     private final Actions actions;
+    private final LongSupplier nanoTicker;
     private final Logger log;
     private volatile State state = State.ROOMY;
+
+    /** The node closes below this. Each start on a nearly full disk lowers it, so only a few can follow each other. */
+    private long floorBytes;
+
+    private Duration reopenPause = REOPEN_PAUSE_MIN;
+    private long reopenAt;
+    private long refreshAt;
+
     /**
      * The messages logged since the last state change. They are not repeated, because a full disk is checked ten times
      * a second and may stay full for days.
@@ -32,44 +48,11 @@ public final class DiskGuard {
         ROOMY,
         /** Sends are rejected. Receives and deletes continue and may free space. */
         LOW,
-        /**
-         * The reserve has been released, so that there is space for a checkpoint and the log purge that follows it.
-         * Another node should become the leader.
-         */
-        SHORT,
         /** This node does not participate in the cluster. */
         CLOSED
     }
 
-    /**
-     * The free-space thresholds at which the state changes.
-     *
-     * @param lowBytes below this, sends are rejected
-     * @param criticalBytes below this, the reserve is released; if free space falls below it again, the node closes
-     * @param reserveBytes the size of the reserve
-     */
-    public record DiskThresholds(long lowBytes, long criticalBytes, long reserveBytes) {
-        /** The defaults: low at 1 GiB, critical at 256 MiB, and a reserve of 128 MiB. */
-        public static final DiskThresholds DEFAULT = new DiskThresholds(1L << 30, 1L << 28, 1L << 27);
-
-        public DiskThresholds {
-            if (criticalBytes < 1 || lowBytes <= criticalBytes || reserveBytes < 0) {
-                throw new IllegalArgumentException("invalid free disk space thresholds in bytes: low " + lowBytes
-                        + ", critical " + criticalBytes + ", reserve " + reserveBytes
-                        + ": low must be above critical, critical above 0, and the reserve must not be negative");
-            }
-        }
-
-        /**
-         * Returns the free space at which the disk counts as recovered. It is well above the low threshold, so that the
-         * state does not flap.
-         */
-        long recoveredBytes() {
-            return lowBytes + lowBytes / 8;
-        }
-    }
-
-    /** Disk space that is set aside for emergencies. */
+    /** Disk space that is set aside for a closed node. */
     public interface Reserve {
         /** Allocates the reserve if it is not allocated. Fails if there is not enough space. */
         void allocate() throws IOException;
@@ -87,33 +70,43 @@ public final class DiskGuard {
 
         void allowSends() throws Exception;
 
-        /** Starts a checkpoint so that the log can shrink, and transfers leadership if another node can take over. */
-        void reclaimSpace() throws Exception;
-
         void close(String reason) throws Exception;
 
         void open() throws Exception;
+
+        /** Returns whether a shard of the closed node has no majority of open replicas with room. */
+        boolean isNeeded() throws Exception;
+
+        /** Returns the size of the Raft logs, which an open node would purge. */
+        long logBytes();
+
+        /** Replaces the files of the closed node with those of another, if that leaves enough free space. */
+        void refresh() throws Exception;
     }
 
-    /**
-     * Creates a guard.
-     *
-     * @param freeBytes supplies the space that this process can still use on the data disk
-     */
-    public DiskGuard(LongSupplier freeBytes, DiskThresholds levels, Reserve reserve, Actions actions) {
-        this(freeBytes, levels, reserve, actions, LoggerFactory.getLogger(DiskGuard.class));
+    public DiskGuard(DiskSpace space, Reserve reserve, Actions actions, LongSupplier nanoTicker) {
+        this(space, reserve, actions, nanoTicker, LoggerFactory.getLogger(DiskGuard.class));
     }
 
-    DiskGuard(LongSupplier freeBytes, DiskThresholds levels, Reserve reserve, Actions actions, Logger log) {
-        this.freeBytes = freeBytes;
-        this.levels = levels;
+    DiskGuard(DiskSpace space, Reserve reserve, Actions actions, LongSupplier nanoTicker, Logger log) {
+        this.space = space;
         this.reserve = reserve;
         this.actions = actions;
+        this.nanoTicker = nanoTicker;
         this.log = log;
+        floorBytes = space.closeBelowBytes();
     }
 
     public State state() {
         return state;
+    }
+
+    /** Makes room for a process that starts on a nearly full disk. Must precede the opening of its replicas. */
+    public void beforeStart() throws IOException {
+        if (free() < space.closeBelowBytes()) {
+            reserve.release();
+            lowerFloor();
+        }
     }
 
     /** Checks the free space once. Must be called about once a second, always from the same thread. */
@@ -121,9 +114,9 @@ public final class DiskGuard {
         State before;
         do {
             before = state;
-            var free = freeBytes.getAsLong();
+            var free = free();
             try {
-                state = next(free);
+                enter(next(free));
             } catch (Exception e) {
                 if (logged.add("failure")) {
                     log.warn(
@@ -131,9 +124,6 @@ public final class DiskGuard {
                             megabytes(free),
                             e);
                 }
-            }
-            if (state != before) {
-                logged.clear();
             }
         } while (state != before);
     }
@@ -147,8 +137,7 @@ public final class DiskGuard {
             return;
         }
         try {
-            reserve.release();
-            state = close(freeBytes.getAsLong());
+            enter(close(free()));
         } catch (Exception e) {
             log.error(
                     "The disk is full, and this node could not be closed to suspend its participation in the cluster; free some disk space",
@@ -156,32 +145,35 @@ public final class DiskGuard {
         }
     }
 
+    private void enter(State next) {
+        if (state != next) {
+            state = next;
+            logged.clear();
+        }
+    }
+
     private State next(long free) throws Exception {
-        return switch (state) {
-            case ROOMY -> free < levels.lowBytes() ? enterLow(free) : stayHealthy();
-            case LOW ->
-                free < levels.criticalBytes()
-                        ? enterCritical(free)
-                        : free >= levels.recoveredBytes() ? resumeSends() : State.LOW;
-            case SHORT ->
-                free < levels.criticalBytes() ? close(free) : hasSpaceForReserve(free) ? resumeSends() : State.SHORT;
-            case CLOSED -> hasSpaceForReserve(free) ? reopen(free) : State.CLOSED;
-        };
-    }
-
-    private boolean hasSpaceForReserve(long free) {
-        return free >= levels.recoveredBytes() + levels.reserveBytes();
-    }
-
-    /** Allocates the reserve if needed. This also covers the first check, and not only a recovery from low space. */
-    private State stayHealthy() {
-        takeReserve();
-        return State.ROOMY;
+        if (state == State.CLOSED) {
+            return recover(free);
+        }
+        if (free >= space.reserveAboveBytes()) {
+            takeReserve();
+        }
+        if (state == State.ROOMY) {
+            return free < space.minFreeBytes() ? enterLow(free) : State.ROOMY;
+        }
+        if (free < floorBytes) {
+            return close(free);
+        }
+        // The margin keeps the state from flapping.
+        return free() >= space.minFreeBytes() + space.minFreeBytes() / 8 ? resumeSends() : State.LOW;
     }
 
     private void takeReserve() {
         try {
             reserve.allocate();
+            floorBytes = space.closeBelowBytes();
+            reopenPause = REOPEN_PAUSE_MIN;
         } catch (IOException e) {
             if (logged.add("reserve")) {
                 log.warn(
@@ -192,46 +184,83 @@ public final class DiskGuard {
     }
 
     private State enterLow(long free) throws Exception {
-        var reason = "only " + megabytes(free) + " MB are free on the disk, less than " + megabytes(levels.lowBytes());
         if (logged.add("low")) {
-            log.warn("Low disk space: {}. Sends are rejected until space is freed", reason);
+            log.warn("Low disk space: {}. Sends are rejected until space is freed", shortage(free));
         }
-        actions.rejectSends(reason);
+        actions.rejectSends(shortage(free));
         return State.LOW;
     }
 
-    private State enterCritical(long free) throws Exception {
-        if (logged.add("short")) {
-            log.error(
-                    "Only {} MB are free on the disk; releasing the reserve of {} MB and shortening" + " the Raft log",
-                    megabytes(free),
-                    megabytes(levels.reserveBytes()));
-        }
-        reserve.release();
-        actions.reclaimSpace();
-        return State.SHORT;
+    private String shortage(long free) {
+        return "only " + megabytes(free) + " MB are free on the disk, less than " + megabytes(space.minFreeBytes());
     }
 
     private State close(long free) throws Exception {
         var reason = "only " + megabytes(free) + " MB are free on the disk";
         if (logged.add("close")) {
-            log.error("Disk full: {}. This node stops participating in the cluster until space is freed", reason);
+            log.error("Disk full: {}. This node stops participating in the cluster until it has made room", reason);
+        }
+        if (free < floorBytes / 2) {
+            reserve.release(); // Stepping down needs room too. Otherwise, the last writes must not use it up.
         }
         actions.close(reason);
+        reserve.release();
+        reopenAt = after(reopenPause);
+        refreshAt = reopenAt;
         return State.CLOSED;
+    }
+
+    private State recover(long free) throws Exception {
+        if (free >= space.transferMinFreeBytes()) {
+            return reopen(free);
+        }
+        if (nanoTicker.getAsLong() - reopenAt < 0) {
+            return State.CLOSED;
+        }
+        reopenAt = after(REOPEN_PAUSE_MIN);
+        // A node that is not needed would only spend its room on the backlog that the others have accepted since.
+        if (free >= space.reopenMinFreeBytes()
+                && (free + actions.logBytes() >= space.reserveAboveBytes() || actions.isNeeded())) {
+            lowerFloor();
+            reopenPause = Collections.min(List.of(reopenPause.multipliedBy(4), REOPEN_PAUSE_MAX));
+            return reopen(free);
+        }
+        if (nanoTicker.getAsLong() - refreshAt >= 0) {
+            try {
+                actions.refresh();
+            } finally {
+                refreshAt = after(REFRESH_PAUSE);
+            }
+        }
+        return State.CLOSED;
+    }
+
+    private void lowerFloor() {
+        floorBytes = Math.max(1, Math.min(space.closeBelowBytes(), free() / 4));
     }
 
     private State reopen(long free) throws Exception {
         actions.open();
-        log.info("{} MB are free on the disk again; this node is rejoining the cluster", megabytes(free));
-        return State.SHORT;
+        actions.rejectSends(shortage(free));
+        log.info(
+                "{} MB are free on the disk; this node is rejoining the cluster, and closes again below {} MB",
+                megabytes(free),
+                megabytes(floorBytes));
+        return State.LOW;
     }
 
     private State resumeSends() throws Exception {
         actions.allowSends();
         log.info("There is enough free disk space again; sends are accepted");
-        takeReserve();
         return State.ROOMY;
+    }
+
+    private long free() {
+        return space.freeBytes().getAsLong();
+    }
+
+    private long after(Duration pause) {
+        return nanoTicker.getAsLong() + pause.toNanos();
     }
 
     private static long megabytes(long bytes) {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out a node's reactions to a disk that is filling up: it shortens the Raft log, transfers leadership, and
- * finally stops participating in the cluster.
+ * Carries out a node's reactions to a disk that is filling up: it transfers leadership and stops participating in
+ * the cluster, and returns later.
  */
 public final class LowDiskActions implements DiskGuard.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(LowDiskActions.class);
@@ -46,11 +46,18 @@ public final class LowDiskActions implements DiskGuard.Actions {
     }
 
     @Override
-    public void reclaimSpace() throws InterruptedException {
-        if (member.isOpen()) {
-            member.checkpointSoon();
-            resign();
-        }
+    public boolean isNeeded() {
+        return member.isNeeded();
+    }
+
+    @Override
+    public long logBytes() {
+        return member.figures().logBytes();
+    }
+
+    @Override
+    public void refresh() throws IOException, InterruptedException {
+        member.refreshToFreeSpace();
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
  * The free space on a node's data disk, and how much of it log retention and snapshot transfers may use.
  *
  * @param freeBytes supplies the space that this process can still use
- * @param minFreeBytes the free space below which producers are rejected; the node steps down below half of it
+ * @param minFreeBytes the free space below which producers are rejected
  */
 public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
     private static final long LOG_HEADROOM_BYTES = 256L << 20;
@@ -25,13 +25,38 @@ public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
         return minFreeBytes / 2 + minFreeBytes / 8;
     }
 
+    /** Returns whether a leader should make way for a node that has room. */
+    public boolean isTooLowToLead() {
+        return freeBytes.getAsLong() < minFreeBytes / 2;
+    }
+
+    /** Returns the free space below which a node that has its reserve closes. */
+    public long closeBelowBytes() {
+        return minFreeBytes / 4;
+    }
+
+    /** Returns the free space that a closed node needs in order to open at all. */
+    public long reopenMinFreeBytes() {
+        return minFreeBytes / 32;
+    }
+
+    /** Returns the size of the file that a node deletes when it closes. */
+    public long reserveBytes() {
+        return minFreeBytes / 4;
+    }
+
+    /** Returns the free space from which the reserve is allocated, which then takes nothing from snapshot transfers. */
+    public long reserveAboveBytes() {
+        return transferMinFreeBytes() + reserveBytes();
+    }
+
     /** Returns the number of bytes that can still be written before producers are rejected. */
     public long spareBytes() {
         return Math.max(0, freeBytes.getAsLong() - minFreeBytes);
     }
 
-    /** Returns the number of bytes that a snapshot transfer may write now. */
+    /** Returns the number of bytes that a snapshot transfer may write now, which is negative if it must free some. */
     long transferBytesMax() {
-        return Math.max(0, freeBytes.getAsLong() - transferMinFreeBytes());
+        return freeBytes.getAsLong() - transferMinFreeBytes();
     }
 }

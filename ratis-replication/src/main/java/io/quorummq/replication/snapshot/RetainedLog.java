@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.snapshot;
 
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerClient;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The size of a node's Raft log, which grows while the node retains it for a snapshot transfer.
@@ -9,6 +14,14 @@ import java.nio.ByteBuffer;
  * @param spareBytes the disk space that the node can still fill before it rejects producers
  */
 public record RetainedLog(long bytes, long spareBytes) {
+    private static final Duration CALL_MAX = Duration.ofSeconds(5);
+
+    /** Asks another member, which responds only while its replica is open. */
+    public static CompletableFuture<RetainedLog> of(PeerClient peers, NodeAddress member, String shard, UUID self) {
+        return peers.call(member, SnapshotCall.service(shard), SnapshotCall.RETAINED_LOG.request(shard, self), CALL_MAX)
+                .thenApply(RetainedLog::decode);
+    }
+
     /** Returns whether the log has taken more than half of the space that was available to it. */
     boolean isAtRisk() {
         return bytes > spareBytes;

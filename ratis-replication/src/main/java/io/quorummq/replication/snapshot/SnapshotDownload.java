@@ -8,6 +8,7 @@ import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.LogPosition;
+import io.quorummq.replication.store.ObsoleteFiles;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.SnapshotImport.Block;
 import io.quorummq.replication.store.StoreFailureException;
@@ -53,6 +54,7 @@ public final class SnapshotDownload {
     private final JoinThrottle throttle;
     private final LongConsumer progress;
     private volatile boolean cancelled;
+    private boolean mustLeaveRoom;
 
     /**
      * The result of a download: the log position of the copied state, the later index that replay must pass before the
@@ -99,6 +101,11 @@ public final class SnapshotDownload {
         this.configurations = configurations;
         this.throttle = throttle;
         this.progress = progress;
+    }
+
+    /** Makes the attempt fail on a nearly full disk even if it would write nothing, unless it frees enough space. */
+    void requireRoomAfterward() {
+        mustLeaveRoom = true;
     }
 
     /** Cancels the current attempt and any later one. Cancellation takes effect soon, not immediately. */
@@ -175,23 +182,32 @@ public final class SnapshotDownload {
         if (throttle.bytesPerSecond() == 0) {
             return;
         }
-        var request = SnapshotCall.RETAINED_LOG.request(shard, target);
         for (var node : Stream.concat(Stream.of(source), keepers.stream()).toList()) {
-            BackgroundTasks.whenDone(
-                    peers.call(node, SnapshotCall.service(shard), request, CALL_LIMIT), (answer, failure) -> {
-                        if (failure == null) {
-                            throttle.observe(node, RetainedLog.decode(answer));
-                        }
-                    });
+            BackgroundTasks.whenDone(RetainedLog.of(peers, node, shard, target), (log, failure) -> {
+                if (failure == null) {
+                    throttle.observe(node, log);
+                }
+            });
         }
     }
 
-    /** Fails before anything is written if the transfer would fill the disk, and releases the source's export. */
+    /**
+     * Fails before anything is written if the transfer would fill the disk, and releases the source's export. A closed member
+     * first deletes the files that the source has deleted, if only that makes room.
+     */
     private void requireSpace(NodeAddress source, ByteBuffer manifest)
             throws InsufficientSpaceException, InterruptedException {
         var available = space.transferBytesMax();
         var needed = SnapshotImport.bytesNeeded(disk, manifest, localFiles);
-        if (needed <= available) {
+        if (needed <= (mustLeaveRoom ? available : Math.max(0, available))) {
+            return;
+        }
+        var obsolete = new ObsoleteFiles(disk, manifest);
+        var availableWhileClosed = available + obsolete.bytes();
+        var neededWhileClosed = SnapshotImport.bytesNeeded(disk, manifest, SnapshotImport.LocalFiles.AT_REST);
+        if (localFiles == SnapshotImport.LocalFiles.AT_REST && needed <= availableWhileClosed) {
+            LOG.info("Shard {}: deleting the files that {} has deleted, to make room for its snapshot", shard, source);
+            obsolete.delete();
             return;
         }
         try {
@@ -199,9 +215,10 @@ public final class SnapshotDownload {
         } catch (PeerRejectedException | IOException e) {
             LOG.debug("Shard {}: node {} keeps its export until the lease expires", shard, source, e);
         }
-        var neededWhileClosed = SnapshotImport.bytesNeeded(disk, manifest, SnapshotImport.LocalFiles.AT_REST);
-        var fitsWhileClosed = neededWhileClosed <= available;
-        throw new InsufficientSpaceException(fitsWhileClosed ? needed : neededWhileClosed, available, fitsWhileClosed);
+        if (localFiles == SnapshotImport.LocalFiles.IN_USE && neededWhileClosed <= Math.max(0, availableWhileClosed)) {
+            throw new InsufficientSpaceException(needed, Math.max(0, available), true);
+        }
+        throw new InsufficientSpaceException(neededWhileClosed, Math.max(0, availableWhileClosed), false);
     }
 
     /** Asks nodes to retain their logs after the given index for the duration of a lease. They may decline. */

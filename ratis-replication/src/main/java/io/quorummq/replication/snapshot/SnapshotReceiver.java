@@ -12,6 +12,7 @@ import io.quorummq.replication.state.Replica;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.SnapshotImport.LocalFiles;
+import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreFailureException;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -71,6 +73,8 @@ public final class SnapshotReceiver {
 
     /** Whether the staging directory holds the blocks of a failed attempt, from which the next one continues. */
     private volatile boolean resumable;
+
+    private volatile boolean isFreeingSpace;
 
     /** The open Raft member that has fallen behind and needs a snapshot transfer. */
     public interface LaggingMember {
@@ -245,6 +249,9 @@ public final class SnapshotReceiver {
                     configurations,
                     throttle,
                     bytesReceived::addAndGet);
+            if (isFreeingSpace) {
+                fetch.requireRoomAfterward();
+            }
             synchronized (this) {
                 if (stopped) {
                     throw new CancellationException("the snapshot transfer was stopped");
@@ -361,6 +368,27 @@ public final class SnapshotReceiver {
         working = thread;
         thread.start();
         return finished;
+    }
+
+    /**
+     * Tries once to replace the files of a member that has closed for a full disk, if that leaves enough free space. Returns when
+     * the attempt has ended, and leaves the member closed.
+     */
+    public void transferToFreeSpace(List<NodeAddress> others, long indexMin) throws IOException, InterruptedException {
+        isFreeingSpace = true;
+        try {
+            transferWhileClosed(() -> others, indexMin, Duration.ZERO, fetched -> {
+                        if (fetched != null) {
+                            Store.finishImport(replica.disk());
+                            replica.damage().clear();
+                        }
+                    })
+                    .get();
+        } catch (ExecutionException e) {
+            throw new IOException("the snapshot transfer of shard " + shard + " failed", e.getCause());
+        } finally {
+            isFreeingSpace = false;
+        }
     }
 
     /**

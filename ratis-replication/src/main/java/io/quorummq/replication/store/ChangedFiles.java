@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -13,6 +12,7 @@ final class ChangedFiles {
     private Set<FileId> written = new LinkedHashSet<>();
     private Set<FileId> deleted = new LinkedHashSet<>();
     private boolean directory = true;
+    private long deletedBytes;
 
     /** All changes since they were last taken. The tracker forgets them once they are taken. */
     record Change(Set<FileId> written, Set<FileId> deleted, boolean directory) {}
@@ -26,9 +26,14 @@ final class ChangedFiles {
         written.add(file);
     }
 
-    synchronized void deleted(FileId file) {
+    synchronized void deleted(FileId file, long bytes) {
+        deletedBytes += bytes;
         written.remove(file);
         deleted.add(file);
+    }
+
+    synchronized long deletedBytes() {
+        return deletedBytes;
     }
 
     synchronized Change take() {
@@ -36,6 +41,7 @@ final class ChangedFiles {
         written = new LinkedHashSet<>();
         deleted = new LinkedHashSet<>();
         directory = false;
+        deletedBytes = 0;
         return taken;
     }
 
@@ -45,10 +51,5 @@ final class ChangedFiles {
         written.removeAll(deleted);
         deleted.addAll(change.deleted());
         directory |= change.directory();
-    }
-
-    /** Retains deleted files that are still being read, so that the next checkpoint tries to remove them again. */
-    synchronized void keep(Collection<FileId> stillDeleted) {
-        deleted.addAll(stillDeleted);
     }
 }

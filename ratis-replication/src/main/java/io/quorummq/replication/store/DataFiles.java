@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DataFiles implements AutoCloseable {
     static final String DIRECTORY = "data";
+
+    private static final Pattern FILE_NAME = Pattern.compile("[1-9][0-9]{0,17}");
 
     private final Disk disk;
     private final String directory;
@@ -30,6 +33,14 @@ final class DataFiles implements AutoCloseable {
         this.disk = disk;
         this.directory = directory;
         this.openMax = openMax;
+    }
+
+    /** Lists the files of a store. An editor or the file system may have put others beside them. */
+    static List<FileId> idsIn(Disk disk) throws IOException {
+        return disk.list(DIRECTORY).stream()
+                .filter(FILE_NAME.asMatchPredicate())
+                .map(name -> new FileId(Long.parseLong(name)))
+                .toList();
     }
 
     String path(FileId file) {

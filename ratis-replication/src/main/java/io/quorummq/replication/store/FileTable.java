@@ -173,7 +173,7 @@ public final class FileTable {
     private void removeFile(StoredFile file) {
         file.delete();
         files.remove(file.id());
-        changed.deleted(file.id());
+        changed.deleted(file.id(), file.zeroFrom());
         writeback.deleted(file.id());
     }
 

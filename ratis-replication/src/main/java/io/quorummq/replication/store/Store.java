@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +35,6 @@ public final class Store implements AutoCloseable {
 
     public static final int LABEL_VALUE_BYTES_MAX = 1 << 20;
 
-    private static final Pattern FILE_NAME = Pattern.compile("[1-9][0-9]{0,17}");
-
     private final Disk disk;
     private final DataFiles data;
     private final Writeback writeback;
@@ -45,6 +43,7 @@ public final class Store implements AutoCloseable {
     private final ChangedFiles changed = new ChangedFiles();
     private final List<DamageException> damagedManifests;
     private final Object unlinks = new Object();
+    private final Set<FileId> heldDeleted = new LinkedHashSet<>();
     private int holds;
     private Fence fence;
     private final long copiedUntil;
@@ -116,11 +115,7 @@ public final class Store implements AutoCloseable {
     }
 
     private void unlinkLeftOvers() throws IOException {
-        for (String name : disk.list(DataFiles.DIRECTORY)) {
-            if (!FILE_NAME.matcher(name).matches()) {
-                continue; // This is not one of our files; an editor or the file system may have created it.
-            }
-            var file = new FileId(Long.parseLong(name));
+        for (var file : DataFiles.idsIn(disk)) {
             if (file.compareTo(table.nextId()) < 0 && !table.has(file)) {
                 data.unlink(file);
             }
@@ -246,6 +241,11 @@ public final class Store implements AutoCloseable {
     /** Returns the cluster time as of the last applied entry. It never goes backward. */
     public long clockMillis() {
         return clockMillis;
+    }
+
+    /** Returns the size of the deleted files that the next checkpoint will remove from the disk. */
+    public long deletedBytes() {
+        return changed.deletedBytes();
     }
 
     /** Returns the names, ids and lengths of the files as of the last applied entry. */
@@ -410,7 +410,7 @@ public final class Store implements AutoCloseable {
     void unlink(Set<FileId> deleted) {
         synchronized (unlinks) {
             if (holds > 0) {
-                changed.keep(deleted);
+                heldDeleted.addAll(deleted);
             } else {
                 deleted.forEach(data::unlink);
             }
@@ -419,7 +419,11 @@ public final class Store implements AutoCloseable {
 
     void releaseHold() {
         synchronized (unlinks) {
-            holds--;
+            // An idle replica has no next checkpoint that could remove them.
+            if (--holds == 0 && failure == null) {
+                heldDeleted.forEach(data::unlink);
+                heldDeleted.clear();
+            }
         }
     }
 

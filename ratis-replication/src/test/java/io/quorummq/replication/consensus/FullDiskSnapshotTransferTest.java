@@ -94,6 +94,29 @@ final class FullDiskSnapshotTransferTest {
         replicas.assertReplicasIdentical();
     }
 
+    @Test
+    void closedMemberMakesRoomFromTheFilesThatTheOthersHaveDeleted() throws Exception {
+        var unchanged = replicas.files(away).resolve("data/" + UNCHANGED);
+        away.freeBytes = TRANSFER_MIN_FREE_BYTES - 1;
+        FileBackedCluster.purge(cluster.othersThan(away));
+        away.raft.refreshToFreeSpace();
+        assertThat(away.raft.snapshotBytesReceived()).isZero();
+        assertThat(unchanged).exists();
+
+        var log = cluster.leader().leadership().orElseThrow().log();
+        log.append(new FileOperation.Delete(UNCHANGED), replicas.acks.of(0));
+        log.barrier().get(30, TimeUnit.SECONDS);
+
+        await().atMost(FileBackedCluster.PATIENCE).untilAsserted(() -> {
+            cluster.othersThan(away).forEach(node -> node.raft.checkpointSoon());
+            away.raft.refreshToFreeSpace();
+            assertThat(unchanged).doesNotExist();
+        });
+        assertThat(away.raft.isOpen()).isFalse();
+        away.raft.open(RaftMember.StartupMode.RESTART);
+        replicas.assertReplicasIdentical();
+    }
+
     private void createFile(FileId id, int bytes) throws Exception {
         var log = cluster.leader().leadership().orElseThrow().log();
         log.append(new FileOperation.Create(id, new FileName("paging/" + id)), replicas.acks.of(0));

@@ -2,11 +2,12 @@
 package io.quorummq.replication.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.replication.snapshot.DiskSpace;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,120 +15,138 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
 final class DiskGuardTest {
-    private static final DiskGuard.DiskThresholds LEVELS = new DiskGuard.DiskThresholds(800, 200, 100);
+    private static final long RESERVE = 200;
 
-    private final FakeFreeSpaceDisk disk = new FakeFreeSpaceDisk();
-    private final DiskGuard guard = new DiskGuard(disk::free, LEVELS, disk, disk);
+    private final FakeNode node = new FakeNode();
+    private final DiskSpace space = new DiskSpace(() -> node.free, 800);
+    private long nanos;
+    private final DiskGuard guard = new DiskGuard(space, node, node, () -> nanos);
 
     @Test
     void onlyAllocatesReserveWhileSpaceIsSufficient() {
-        disk.free = 5_000;
-        guard.tick();
+        observe(5_000);
         guard.tick();
 
-        assertThat(disk.events).isEmpty();
-        assertThat(disk.reserved).isTrue();
+        assertThat(node.events).isEmpty();
+        assertThat(node.reserved).isTrue();
         assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
     }
 
     @Test
     void rejectsSendsBelowLowThresholdAndResumesWellAboveIt() {
-        disk.free = 799;
-        guard.tick();
-        disk.free = 899;
-        guard.tick();
-        assertThat(disk.events).containsExactly("refuse");
+        observe(5_000);
+        observe(799);
+        observe(899);
+        assertThat(node.events).containsExactly("refuse");
 
-        disk.free = 900;
-        guard.tick();
+        observe(900);
 
-        assertThat(disk.events).containsExactly("refuse", "allow");
+        assertThat(node.events).containsExactly("refuse", "allow");
         assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
     }
 
     @Test
-    void releasesReserveAndLeadershipBeforeClosing() {
-        disk.free = 5_000;
-        guard.tick();
-        disk.free = 199;
-        guard.tick();
+    void neededNodeReopensOnItsReserveAndKeepsRejectingSends() {
+        fillUntilClosed();
+        assertThat(node.free).isEqualTo(399);
 
-        assertThat(disk.reserved).isFalse();
-        assertThat(disk.events).containsExactly("refuse", "make room");
-        assertThat(disk.free()).isEqualTo(299);
-        assertThat(guard.state()).isEqualTo(DiskGuard.State.SHORT);
+        pass(Duration.ofSeconds(2));
+        observe(100);
+        pass(Duration.ofHours(1));
 
-        disk.free -= 100;
-        guard.tick();
-
-        assertThat(disk.events).containsExactly("refuse", "make room", "close");
-        assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
+        assertThat(node.events).containsExactly("refuse", "close", "open", "refuse");
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.LOW);
     }
 
     @Test
-    void closedNodeReopensWhenThereIsSpaceForReserveToo() {
-        disk.free = 50;
-        guard.tick();
-        guard.tick();
-        assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
-        disk.free = 999;
-        guard.tick();
-        assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
+    void reserveAndFloorReturnWithTheSpace() {
+        fillUntilClosed();
+        pass(Duration.ofSeconds(2));
 
-        disk.free = 1_000;
-        guard.tick();
-
-        assertThat(disk.events).containsExactly("refuse", "make room", "close", "open", "allow");
+        observe(1_100);
         assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
-        assertThat(disk.reserved).isTrue();
-    }
+        assertThat(node.reserved).isTrue();
 
-    @Test
-    void retriesFailedAction() {
-        disk.free = 50;
-        guard.tick();
-        disk.failing = true;
-        disk.free = 2_000;
-        guard.tick();
+        observe(199);
         assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
-
-        disk.failing = false;
-        guard.tick();
-
-        assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
     }
 
     @Test
-    void logsRepeatedFailureOnce() {
+    void nodeThatOnlyFillsItsDiskFurtherStopsReopening() {
+        fillUntilClosed();
+
+        for (var second = 0; second < 3_600; second++) {
+            if (guard.state() != DiskGuard.State.CLOSED) {
+                node.free--;
+            }
+            pass(Duration.ofSeconds(1));
+        }
+
+        assertThat(node.events).filteredOn("open"::equals).hasSizeBetween(2, 3);
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
+    }
+
+    @Test
+    void nodeThatIsNotNeededKeepsItsRoomUntilNewerFilesFreeSpace() {
+        node.isNeeded = false;
+        fillUntilClosed();
+        pass(Duration.ofSeconds(20));
+        assertThat(node.events).containsExactly("refuse", "close", "refresh", "refresh");
+
+        observe(500);
+
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.LOW);
+    }
+
+    @Test
+    void nodeThatIsNotNeededReopensToPurgeALargeLog() {
+        node.isNeeded = false;
+        node.logBytes = 400;
+        fillUntilClosed();
+
+        pass(Duration.ofSeconds(2));
+
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.LOW);
+    }
+
+    @Test
+    void processThatStartsOnAFullDiskUsesTheReserve() throws IOException {
+        node.reserved = true;
+
+        guard.beforeStart();
+        observe(RESERVE - 10);
+
+        assertThat(node.reserved).isFalse();
+        assertThat(node.events).containsExactly("refuse");
+    }
+
+    @Test
+    void retriesFailedActionAndLogsItOnce() {
         var lines = new ArrayList<String>();
         var log = (Logger) Proxy.newProxyInstance(
                 Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, (proxy, method, arguments) -> {
                     lines.add(method.getName() + " " + arguments[0]);
                     return null;
                 });
-        var troubled = new DiskGuard(disk::free, LEVELS, disk, disk, log);
-        disk.free = 50;
+        var troubled = new DiskGuard(space, node, node, () -> nanos, log);
+        node.free = 50;
         troubled.tick();
         var closed = List.copyOf(lines);
-        disk.failing = true;
-        disk.free = 2_000;
+        node.failing = true;
+        node.free = 2_000;
         for (int i = 0; i < 100; i++) {
             troubled.tick();
         }
 
-        assertThat(closed).hasSize(3);
-        assertThat(lines).hasSize(4).last().asString().startsWith("warn").contains("will retry");
+        assertThat(troubled.state()).isEqualTo(DiskGuard.State.CLOSED);
+        assertThat(closed).hasSize(2);
+        assertThat(lines).hasSize(3).last().asString().startsWith("warn").contains("will retry");
 
-        disk.failing = false;
+        node.failing = false;
         troubled.tick();
 
-        assertThat(lines.subList(4, lines.size())).allMatch(line -> line.startsWith("info"));
-    }
-
-    @Test
-    void rejectsInvalidThresholds() {
-        assertThatThrownBy(() -> new DiskGuard.DiskThresholds(100, 100, 0))
-                .hasMessageContaining("low must be above critical");
+        assertThat(troubled.state()).isEqualTo(DiskGuard.State.ROOMY);
+        assertThat(lines.subList(3, lines.size())).allMatch(line -> line.startsWith("info"));
     }
 
     @Test
@@ -143,28 +162,58 @@ final class DiskGuardTest {
         assertThat(file).doesNotExist();
     }
 
-    /** A fake disk whose free space the test controls. The reserve counts as used space. */
-    private static final class FakeFreeSpaceDisk implements DiskGuard.Reserve, DiskGuard.Actions {
+    private void fillUntilClosed() {
+        observe(5_000);
+        observe(199);
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
+    }
+
+    private void observe(long free) {
+        node.free = free;
+        guard.tick();
+    }
+
+    private void pass(Duration time) {
+        for (var second = 0; second < time.toSeconds(); second++) {
+            nanos += Duration.ofSeconds(1).toNanos();
+            guard.tick();
+        }
+    }
+
+    /** A node whose free space the test controls. The reserve counts as used space. */
+    private static final class FakeNode implements DiskGuard.Reserve, DiskGuard.Actions {
         final List<String> events = new ArrayList<>();
         long free;
+        long logBytes;
         boolean reserved;
         boolean failing;
-
-        long free() {
-            return free;
-        }
+        boolean isNeeded = true;
 
         @Override
-        public void allocate() throws IOException {
+        public void allocate() {
+            free -= reserved ? 0 : RESERVE;
             reserved = true;
         }
 
         @Override
         public void release() {
-            if (reserved) {
-                reserved = false;
-                free += LEVELS.reserveBytes();
-            }
+            free += reserved ? RESERVE : 0;
+            reserved = false;
+        }
+
+        @Override
+        public boolean isNeeded() {
+            return isNeeded;
+        }
+
+        @Override
+        public long logBytes() {
+            return logBytes;
+        }
+
+        @Override
+        public void refresh() {
+            events.add("refresh");
         }
 
         @Override
@@ -175,11 +224,6 @@ final class DiskGuardTest {
         @Override
         public void allowSends() {
             events.add("allow");
-        }
-
-        @Override
-        public void reclaimSpace() {
-            events.add("make room");
         }
 
         @Override

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.TestCluster;
 import io.quorummq.replication.leadership.RecordedLogOutcomes;
+import io.quorummq.replication.snapshot.DiskSpace;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,7 @@ final class LowDiskActionsTest {
 
             assertThat(full.raft.part()).isEqualTo(RaftMember.Participation.CLOSED);
             var next = cluster.leaderOtherThan(full);
+            assertThat(full.raft.isNeeded()).isFalse();
             var acks = new RecordedLogOutcomes();
             acks.appendAll(next.leadership().orElseThrow().log(), 0, 100);
             next.leadership().orElseThrow().log().barrier().get(30, TimeUnit.SECONDS);
@@ -49,7 +51,7 @@ final class LowDiskActionsTest {
             guard.tick();
 
             assertThat(full.raft.part()).isEqualTo(RaftMember.Participation.MEMBER);
-            assertThat(refusals).hasSize(2).last().isEqualTo(Optional.empty());
+            assertThat(refusals).hasSize(3).last().isEqualTo(Optional.empty());
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> full.state.numbers().size() == 100);
             assertThat(full.halts).isEmpty();
@@ -62,12 +64,14 @@ final class LowDiskActionsTest {
             var node = cluster.leader();
             var term = node.leadership().orElseThrow().term();
             var guard = guard(node);
-            new LowDiskActions(node.raft, refusals::add).reclaimSpace();
+            free.set(200);
+            guard.tick();
             assertThat(node.leadership().orElseThrow().term()).isEqualTo(term);
 
             free.set(50);
             guard.tick();
             assertThat(node.raft.isOpen()).isFalse();
+            assertThat(node.raft.isNeeded()).isTrue();
             free.set(5_000);
             guard.tick();
 
@@ -76,11 +80,33 @@ final class LowDiskActionsTest {
         }
     }
 
+    @Test
+    void leaderMakesWayForARoomyMajorityAndKnowsWhenThereIsNone() throws Exception {
+        try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
+            var full = cluster.leader();
+            cluster.nodes.forEach(node -> node.freeBytes = 2 * TestCluster.MIN_FREE_BYTES);
+            full.freeBytes = TestCluster.MIN_FREE_BYTES / 2 - 1;
+
+            var next = cluster.leaderOtherThan(full);
+            var third = cluster.othersThan(next).stream()
+                    .filter(node -> node != full)
+                    .findAny()
+                    .orElseThrow();
+            third.freeBytes = TestCluster.MIN_FREE_BYTES;
+            await().atMost(TestCluster.PATIENCE)
+                    .until(() -> cluster.leader().raft.isMajorityFull());
+
+            third.freeBytes = TestCluster.MIN_FREE_BYTES + 1;
+            await().atMost(TestCluster.PATIENCE)
+                    .until(() -> !cluster.leader().raft.isMajorityFull());
+        }
+    }
+
     private DiskGuard guard(TestCluster.Node node) {
         return new DiskGuard(
-                free::get,
-                new DiskGuard.DiskThresholds(800, 200, 100),
+                new DiskSpace(free::get, 800),
                 new ReserveFile(directory.resolve("reserve"), 100),
-                new LowDiskActions(node.raft, refusals::add));
+                new LowDiskActions(node.raft, refusals::add),
+                System::nanoTime);
     }
 }

@@ -30,6 +30,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +47,6 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     /** An upper limit on the write rate of any disk. */
     private static final long BYTES_PER_MILLI_MAX = 8L << 20;
 
-    private static final int RESERVE_SHARE = 4;
     private static final String NO_SPACE = "No space left on device";
 
     private final Shards shards;
@@ -66,7 +66,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     /**
      * Creates the monitor.
      *
-     * @param configuration provides the disk limit; the node stops participating below half of its
+     * @param configuration provides the disk limit; the node stops participating below a quarter of its
      *     {@code min-disk-free}
      */
     public DiskSpaceMonitor(Shards shards, Path data, BrokerConfiguration configuration, HaltHandler process) {
@@ -74,14 +74,20 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
         this.process = process;
         this.configuration = configuration;
         minFreeBytes = configuration.minDiskFreeBytes();
-        var reserve = minFreeBytes / RESERVE_SHARE;
         freeBytes = () -> data.toFile().getUsableSpace();
         sizeBytes = () -> data.toFile().getTotalSpace();
         guard = new DiskGuard(
-                freeBytes,
-                new DiskGuard.DiskThresholds(minFreeBytes, minFreeBytes / 2, reserve),
-                new ReserveFile(data.resolve("reserve"), reserve),
-                this);
+                space(), new ReserveFile(data.resolve("reserve"), space().reserveBytes()), this, System::nanoTime);
+    }
+
+    /** Makes room if the disk is nearly full. Must be called before the node writes to it. */
+    public void beforeStart() {
+        try {
+            guard.beforeStart();
+        } catch (IOException e) {
+            LOG.warn(
+                    "Failed to delete the disk space reserve although the disk is nearly full; the start continues", e);
+        }
     }
 
     /** Starts monitoring. Must be called after shard 0 has been opened. */
@@ -169,8 +175,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
                 // Rate-limit the log message, because every write in progress fails.
                 if (errors.allows()) {
                     LOG.error(
-                            "The disk is full: {}. This node does not take part in its cluster until disk space is "
-                                    + "freed.",
+                            "The disk is full: {}. This node does not take part in its cluster until it has made room.",
                             reason);
                 }
                 onFull.run();
@@ -235,8 +240,26 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     }
 
     @Override
-    public void reclaimSpace() throws Exception {
-        inParallel(openedShards(), LowDiskActions::reclaimSpace);
+    public boolean isNeeded() {
+        return members().anyMatch(LowDiskActions::isNeeded);
+    }
+
+    @Override
+    public long logBytes() {
+        return members().mapToLong(LowDiskActions::logBytes).sum();
+    }
+
+    @Override
+    public void refresh() throws Exception {
+        for (var shard : openedShards()) {
+            run(shard, LowDiskActions::refresh);
+        }
+    }
+
+    private Stream<LowDiskActions> members() {
+        return shards.all().stream()
+                .flatMap(shard -> shard.member().stream())
+                .map(member -> new LowDiskActions(member, reason -> {}));
     }
 
     @Override
@@ -268,7 +291,6 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
             run(shard, LowDiskActions::open);
         }
         isFull = false;
-        trouble = Optional.of("just opened again");
     }
 
     private void closeStandalonePorts() throws IOException {

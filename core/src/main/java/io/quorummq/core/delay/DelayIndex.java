@@ -20,6 +20,7 @@ public final class DelayIndex {
     private final Map<Bucket, BucketContent> buckets = new HashMap<>();
     private final Map<Long, Long> byQueue = new HashMap<>();
     private final Map<Long, Long> found = new HashMap<>();
+    private final Map<Long, Long> spared = new HashMap<>();
     private long total;
 
     /** Records a new message in the bucket for the given queues and due time. */
@@ -118,7 +119,9 @@ public final class DelayIndex {
      * them.
      */
     public synchronized List<Bucket> clear(long queue) {
-        byQueue.remove(queue);
+        if (byQueue.remove(queue) != null) {
+            spared.putIfAbsent(queue, 0L);
+        }
         var held = new ArrayList<Bucket>();
         buckets.forEach((bucket, content) -> {
             if (content.tallies.remove(queue) != null) {
@@ -204,13 +207,22 @@ public final class DelayIndex {
         return found.getOrDefault(queue, 0L);
     }
 
-    /** Forgets the {@link #found} count of a deleted queue. */
+    /**
+     * Returns how many messages of a queue were found after it had been {@linkplain #clear cleared}. They were sent during
+     * the purge, which removed them from the index but not from their buckets.
+     */
+    public synchronized long spared(long queue) {
+        return spared.getOrDefault(queue, 0L);
+    }
+
+    /** Forgets the {@link #found} and {@link #spared} counts of a deleted queue. */
     public synchronized void forgetFound(long queue) {
         found.remove(queue);
+        spared.remove(queue);
     }
 
     private void addFound(long queue, long messages) {
-        found.merge(queue, messages, Long::sum);
+        (spared.containsKey(queue) ? spared : found).merge(queue, messages, Long::sum);
     }
 
     private void subtract(long queue, long messages) {

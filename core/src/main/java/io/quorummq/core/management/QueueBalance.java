@@ -26,6 +26,13 @@ public record QueueBalance(long initial, long entered, Map<? extends Reason, Lon
                 - held;
     }
 
+    /** Returns this balance without some messages that were counted as having left for the given reason, but have not. */
+    public QueueBalance withoutLeft(Reason reason, long messages) {
+        var corrected = new LinkedHashMap<Reason, Long>(left);
+        corrected.computeIfPresent(reason, (same, count) -> count - messages);
+        return new QueueBalance(initial, entered, corrected, held);
+    }
+
     /** A reason for leaving a queue. {@code MessageEnd} lists them all. */
     public interface Reason {
         /** Returns the name in metrics and responses. */

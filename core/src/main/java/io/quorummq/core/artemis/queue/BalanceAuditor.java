@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.queue.balance.Discrepancy;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.management.QueueBalance;
 import io.quorummq.core.queue.Imbalance;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,8 +50,9 @@ public final class BalanceAuditor {
         if (!(queue instanceof BalancedQueue balanced) || new ProvisionalCounts(context).isCounting(queue)) {
             return Optional.empty();
         }
-        return Optional.of(
-                balanced.ledger().balance(context.part(DelayEngine.class).found(queue.getID())));
+        var delays = context.part(DelayEngine.class);
+        var balance = balanced.ledger().balance(delays.found(queue.getID()));
+        return Optional.of(balance.withoutLeft(MessageEnd.PURGED, delays.spared(queue.getID())));
     }
 
     /** Checks all loaded queues, including internal ones. */

@@ -105,6 +105,11 @@ public final class DelayEngine implements SendStep.Provider {
         return index.found(queueId);
     }
 
+    /** Returns the number of a queue's messages that {@link #forget} has counted, although they were sent after the purge began. */
+    public long spared(long queueId) {
+        return index.spared(queueId);
+    }
+
     /** Returns the approximate due time of the queue's first message in a bucket, in milliseconds since the epoch. */
     public OptionalLong firstDue(long queueId) {
         return index.firstDueOf(queueId);

@@ -42,11 +42,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class BalanceTest {
     private final AtomicReference<Duration> skipped = new AtomicReference<>(Duration.ZERO);
+    private volatile CompletableFuture<Void> delaysMayRun = CompletableFuture.completedFuture(null);
     private TestEngine engine;
 
     @BeforeEach
     void start(@TempDir Path home) {
-        engine = TestEngine.withClock(() -> Instant.now().plus(skipped.get()), home);
+        engine = TestEngine.withClock(this::now, home);
         engine.create();
     }
 
@@ -315,10 +316,35 @@ final class BalanceTest {
     }
 
     @Test
+    void delayedMessageThatIsSentDuringAPurgeIsNeitherPurgedNorInitial() throws Exception {
+        engine.sendTo("orders", "before", Duration.ofMinutes(10));
+        delaysMayRun = new CompletableFuture<>();
+        var purge = CompletableFuture.supplyAsync(engine::orders).thenComposeAsync(engine.broker()::clear);
+        try {
+            await().until(() -> engine.gate().clearedBelow() > 0);
+            engine.sendTo("orders", "during", Duration.ofMinutes(10));
+        } finally {
+            delaysMayRun.complete(null);
+        }
+        TestEngine.now(purge);
+        skip(Duration.ofMinutes(11));
+
+        assertThat(engine.take("orders", 1)).containsExactly("during");
+        awaitBalance(new QueueBalance(0, 2, Map.of(MessageEnd.ACKNOWLEDGED, 1L, MessageEnd.PURGED, 1L), 0));
+    }
+
+    @Test
     void manualListsEveryEnd() throws Exception {
         var page = Files.readString(Path.of("../docs/concepts/guarantees.md"));
 
         assertThat(MessageEnd.values()).allMatch(end -> page.contains("| `" + end.label() + "` |"));
+    }
+
+    private Instant now() {
+        if (Thread.currentThread().getName().startsWith("quorummq-delays")) {
+            delaysMayRun.join();
+        }
+        return Instant.now().plus(skipped.get());
     }
 
     private long sendOne() {

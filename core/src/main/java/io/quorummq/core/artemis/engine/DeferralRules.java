@@ -27,7 +27,7 @@ final class DeferralRules {
     DeferralRules(ActiveMQServer server, List<QueueBindingInfo> queues) {
         this.server = server;
         excluded.addAll(Arrays.asList(server.getPagingManager().getStoreNames()));
-        // Messages are routed to these under the monitor of their queue, which a holder of the post office's may need.
+        // An unroutable notification goes to these under a lock that comes after the post office's monitor.
         for (var settings : server.getAddressSettingsRepository().values()) {
             excluded.add(settings.getDeadLetterAddress());
             excluded.add(settings.getExpiryAddress());

@@ -60,7 +60,6 @@ import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.memory.ConversionMemory;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -481,11 +480,6 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     /** Deploys a divert, whether it is declared, stored or new, unless it belongs to another shard. */
     @Override
     public @Nullable Divert deployDivert(DivertConfiguration divert) throws Exception {
-        if (divert.getForwardingAddress() != null) {
-            // A diverted notification is routed under a lock that loading a queue needs.
-            Arrays.stream(divert.getForwardingAddress().split(","))
-                    .forEach(address -> deferredQueues().load(SimpleString.of(address.strip())));
-        }
         return context.part(ForeignAddressGuard.class).admits(divert)
                 ? linear(disabledRoutes().deploy(divert, () -> super.deployDivert(divert)))
                 : null;

@@ -128,6 +128,11 @@ final class RemoteRouting implements SendStep {
     /** Stores the message's envelope, and routes the message itself to the outbox until {@link #beforeStore}. */
     void route(Message message, RoutingContext context) throws Exception {
         context.clear().setReusable(false);
+        if (Thread.holdsLock(server.getPostOffice().getNotificationLock())) {
+            // A notification that nobody reads, which send-to-dla-on-no-route has redirected. An outbox needs the post
+            // office's monitor, which comes before this lock.
+            return;
+        }
         var routing = MessageRouter.of(server).routingOf(message, context);
         var tx = context.getTransaction();
         var address =

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
@@ -10,6 +11,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -24,15 +27,21 @@ import org.apache.activemq.artemis.core.server.impl.DivertImpl;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBindingPlugin;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes Artemis' diverts copy messages with {@link MessageCopier} and route them with the {@link MessageRouter}. Artemis has no
  * hook for the copy that a divert makes.
  */
 public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerBindingPlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(DivertCopyPlugin.class);
+    private static final LogLimiter WARNINGS = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
+
     @Override
     public void beforeAddBinding(Binding binding) {
         if (binding instanceof DivertBinding bound && bound.getDivert() instanceof DivertImpl divert) {
+            var notifications = server.getExecutorFactory().getExecutor();
             ArtemisFields.BINDING_DIVERT.set(bound, proxy(Divert.class, (proxy, method, arguments) -> {
                 // Only the methods that route have these parameters.
                 if (arguments == null
@@ -46,16 +55,24 @@ public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerB
                     arguments[0] = message instanceof AMQPLargeMessage ? withCopier(message) : message;
                 }
                 return invoke(
-                        method, withRouter(divert, MessageRouter.of(server).routingOf(message, context)), arguments);
+                        method,
+                        withRouter(divert, MessageRouter.of(server).routingOf(message, context), notifications),
+                        arguments);
             }));
         }
     }
 
     /** Returns an equal divert for one message. Routing a copy is all that a divert asks of its post office. */
-    private Divert withRouter(Divert divert, Routing original) {
+    private Divert withRouter(Divert divert, Routing original, Executor notifications) {
         var router = proxy(PostOffice.class, (proxy, route, arguments) -> {
-            MessageRouter.of(server)
-                    .routeCopy(original, divert, Origin.DIVERT, (Message) arguments[0], (RoutingContext) arguments[1]);
+            var copy = (Message) arguments[0];
+            var context = (RoutingContext) arguments[1];
+            if (Thread.holdsLock(server.getPostOffice().getNotificationLock())) {
+                // The routing may need the post office's monitor, which comes before this lock.
+                notifications.execute(() -> routeNotification(divert, copy, context));
+            } else {
+                MessageRouter.of(server).routeCopy(original, divert, Origin.DIVERT, copy, context);
+            }
             return RoutingStatus.OK;
         });
         return new DivertImpl(
@@ -69,6 +86,22 @@ public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerB
                 router,
                 server.getStorageManager(),
                 divert.getRoutingType());
+    }
+
+    private void routeNotification(Divert divert, Message copy, RoutingContext context) {
+        try {
+            if (server.isActive()) {
+                MessageRouter.of(server).route(copy, Origin.OTHER, context);
+            }
+        } catch (Exception e) {
+            if (WARNINGS.allows()) {
+                LOG.warn(
+                        "Divert {}: failed to route a notification to {}, so it is discarded: {}",
+                        divert.getUniqueName(),
+                        copy.getAddress(),
+                        e.toString());
+            }
+        }
     }
 
     private static boolean forwardsTo(Divert divert, SimpleString address) {

@@ -108,6 +108,30 @@ final class DivertsAcrossShardsTest {
                         queue -> queue != null && queue.getMessageCount() == 1);
     }
 
+    /** The engine's check of the lock order fails this test if the outbox is created under the notification lock. */
+    @Test
+    void notificationIsDivertedToAnotherShard() throws Exception {
+        configure("", divert("activemq.notifications", "far-audit", false));
+        shards.owner.create("far-audit", QueueAttributes.DEFAULT);
+
+        shards.source.core().close();
+
+        await().atMost(PATIENCE).until(() -> shards.owner.gate("far-audit").getMessageCount() > 0);
+    }
+
+    @Test
+    void unroutableNotificationIsNotForwardedToADeadLetterAddress() throws Exception {
+        configure("""
+                <address-setting match="activemq.#">
+                  <dead-letter-address>far-dead</dead-letter-address><send-to-dla-on-no-route>true</send-to-dla-on-no-route>
+                </address-setting>
+                """, "");
+
+        shards.source.core().close();
+
+        assertThat(shards.source.broker().outboxes()).isEmpty();
+    }
+
     @Test
     void onlyCopyOfADeadLetterIsKeptEvenIfItsDivertIsNotExclusive() throws Exception {
         var settings =

@@ -21,12 +21,13 @@ final class DistributionLauncher {
     private static final String JAVA_OPTIONS = "QUORUMMQ_JAVA_OPTS";
     /**
      * JVM options for short-lived processes, which would otherwise spend most of their time in the optimizing compiler,
-     * in page faults and in bytecode verification.
+     * in page faults and in bytecode verification. Nodes also check their lock order.
      */
     static final String SHORT_LIVED = System.getProperty(
             "quorummq.test.java-options",
             "-XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages"
-                    + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
+                    + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+                    + " -ea:io.quorummq.core.artemis.engine.LockOrderCheck");
 
     private final Path command;
     private final Path workingDirectory;

@@ -2,6 +2,7 @@
 package io.quorummq.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.CmqClient;
@@ -131,6 +132,7 @@ final class RunningNode implements AutoCloseable {
     @Override
     public void close() {
         process.kill();
+        assertThat(NodeProcess.lockOrderViolation(out() + err())).isEmpty();
     }
 
     private static String read(Path file) {

@@ -583,10 +583,15 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Kills all processes and removes all created resources. Resources that cannot be removed are logged. */
+    /**
+     * Kills all processes and removes all created resources. Resources that cannot be removed are logged. Fails if a node that
+     * checks its lock order has reported a violation.
+     */
     @Override
     public void close() {
-        var hangs = isHangFailure ? hangs().toList() : List.<String>of();
+        var violations = created.stream().flatMap(node -> NodeProcess.lockOrderViolation(node.output()).stream());
+        var failures = Stream.concat(isHangFailure ? hangs() : Stream.empty(), violations)
+                .toList();
         isHangFailure = false;
         closeAll();
         try {
@@ -594,8 +599,8 @@ public final class LocalCluster implements AutoCloseable {
         } catch (IllegalStateException endingAlready) {
             LOG.debug("The shutdown hook is already running", endingAlready);
         }
-        if (!hangs.isEmpty()) {
-            throw new ClusterFailure(String.join("\n", hangs));
+        if (!failures.isEmpty()) {
+            throw new ClusterFailure(String.join("\n", failures));
         }
     }
 

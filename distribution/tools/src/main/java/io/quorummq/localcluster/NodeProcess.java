@@ -3,18 +3,29 @@ package io.quorummq.localcluster;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Controls the process of a test cluster's node or of one of its CLI commands. */
 public final class NodeProcess {
+    private static final int REPORT_LENGTH_MAX = 10_000;
+
     private final Process process;
     private volatile boolean isPaused;
 
     /** Wraps a process that has just been started. */
     public NodeProcess(Process process) {
         this.process = process;
+    }
+
+    /** Returns the first violation of the lock order that a node has logged, with the beginning of its stack trace. */
+    public static Optional<String> lockOrderViolation(String output) {
+        var start = output.indexOf("Lock order violated");
+        return start < 0
+                ? Optional.empty()
+                : Optional.of(output.substring(start, Math.min(output.length(), start + REPORT_LENGTH_MAX)));
     }
 
     /** Kills the process and its descendants like {@code kill -9}, and waits until it has exited. */

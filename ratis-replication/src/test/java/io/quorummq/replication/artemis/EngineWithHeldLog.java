@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.engine.EmbeddedArtemis;
 import io.quorummq.replication.leadership.HeldLog;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.LogWriterLimits;
+import io.quorummq.testing.DeadlockCheck;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -27,6 +28,7 @@ public record EngineWithHeldLog(HeldLog log, LeaderFiles files, EngineFixture fi
 
     @Override
     public void close() {
+        DeadlockCheck.verify();
         log.release();
         files.fence("the test is over");
         engine.abandon(STOP_MAX);

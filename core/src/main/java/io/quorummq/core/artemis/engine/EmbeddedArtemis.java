@@ -542,6 +542,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         abortRequests();
         remote().deleteFiles();
         context.part(PluginEngine.class).closePlugins();
+        context.part(LockOrderCheck.class).verify();
     }
 
     /**
@@ -557,6 +558,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         abortRequests();
         remote().deleteFiles();
         context.part(PluginEngine.class).closePlugins();
+        context.part(LockOrderCheck.class).verify();
     }
 
     /** Aborts all pending receives and held responses, because they can no longer complete. */

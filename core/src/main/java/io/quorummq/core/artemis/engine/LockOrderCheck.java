@@ -43,7 +43,7 @@ final class LockOrderCheck implements EnginePart {
             "removeAddressInfo");
 
     /** The methods of Artemis that may route under the locks of a queue, provided that they do not lock the post office. */
-    private static final Set<String> EXCEPTIONS = Set.of("rerouteMessages");
+    private static final Set<String> EXCEPTIONS = Set.of("rerouteMessages", "routeMirrorCommand");
 
     private static final Set<String> NOTIFYING = Set.of("sendNotification");
 

@@ -30,6 +30,7 @@ import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.testing.DeadlockCheck;
 import io.quorummq.testing.RemoteMode;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -608,6 +609,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     private void stop() {
+        DeadlockCheck.verify();
         try {
             if (engine.isActive()) {
                 BalanceCheck.verify(engine.broker());

@@ -218,10 +218,8 @@ public final class MessageRouter implements SendStep {
         if (original.origin == Origin.EXPIRY) {
             DeadLetterHistory.keepExpirySource(original.message, copy);
         }
-        // Artemis routes a notification under a lock with which the creation of a dead-letter queue could deadlock.
-        var isNotification = original.root.origin == Origin.OTHER && isNotification(original.root.address);
         try {
-            var routing = original.beginCopy(isNotification ? Origin.OTHER : origin, copy, context, divert);
+            var routing = original.beginCopy(origin, copy, context, divert);
             admitCopy(routing);
             run(routing, true);
         } catch (Exception e) {

@@ -125,6 +125,9 @@ public interface FeatureLevel {
     /** The level at which STOMP's {@code /queue/} and {@code /topic/} are prefixes on every acceptor. */
     int STOMP_PREFIXES = 7;
 
+    /** The level at which a shard asks another for the backlog of a stalled subscriber. */
+    int BACKLOG_QUERY = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -45,6 +45,19 @@ final class RejectionRecorder {
         return new LimitExceededException(message);
     }
 
+    /** Records that a connection is closed, because its usage exceeds the limit. */
+    synchronized void recordClosure(ResourceLimit limit, String client, long used) {
+        var count = counts.merge(limit, 1L, Long::sum);
+        if (warnings.allows(limit)) {
+            LOG.warn(
+                    "Closing the connection from {}, which has reached {}; allowed: {}. Connections closed so far: {}",
+                    client,
+                    used,
+                    limit.describe(limits.max(limit)),
+                    count);
+        }
+    }
+
     synchronized long count(ResourceLimit limit) {
         return counts.getOrDefault(limit, 0L);
     }

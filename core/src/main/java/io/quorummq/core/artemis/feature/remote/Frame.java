@@ -23,7 +23,9 @@ sealed interface Frame {
         // These need feature level 6, and are sent for NO_CLIENT.
         DESCRIBE_TARGET,
         FIND_CLIENT_ID,
-        SEND_CHECK_BACKS
+        SEND_CHECK_BACKS,
+        /** Needs feature level 7, and is sent for NO_CLIENT. */
+        MEASURE_BACKLOG
     }
 
     /** The client of a request that needs no session, and that {@link OwnerQueries} answers. */

@@ -11,8 +11,14 @@ record OwnerQueries(RemoteContext context) {
             case DESCRIBE_TARGET -> describe(SendTarget.Key.parse(arguments));
             case FIND_CLIENT_ID -> ClientIds.answer(context.server(), arguments);
             case SEND_CHECK_BACKS -> RemoteCheckBacks.answer(context, arguments);
+            case MEASURE_BACKLOG -> List.of(Long.toString(backlogBytes(arguments.get(0))));
             default -> throw new IllegalArgumentException("unexpected operation " + operation);
         };
+    }
+
+    private long backlogBytes(String name) {
+        var queue = context.server().locateQueue(name);
+        return queue == null ? 0 : queue.getPersistentSize();
     }
 
     private List<String> describe(SendTarget.Key key) throws Exception {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.server.HandleStatus;
 import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,6 +189,20 @@ final class ProxyFeed {
             attachments.all().forEach(Attachment::recall);
             discardWaiting();
         }
+    }
+
+    /** Asks the owners for the size of the real queues. */
+    CompletableFuture<Long> measureBacklog() {
+        var total = CompletableFuture.completedFuture(0L);
+        if (context.engine().level().allows(FeatureLevel.BACKLOG_QUERY)) {
+            var name = List.of(CompositeAddress.extractQueueName(request.queue()).toString());
+            for (var part : attachments.all()) {
+                total = total.thenCombine(
+                        part.owner().query(Frame.Operation.MEASURE_BACKLOG, name),
+                        (sum, answer) -> sum + Long.parseLong(answer.get(0)));
+            }
+        }
+        return total;
     }
 
     void discardWaiting() {

@@ -3,9 +3,11 @@ package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.limit.StalledConnections;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Stands for a queue of another shard. It belongs to one consumer and is not in the post office. All protocols settle messages
  * through their queue, which passes the outcome on and never stores, dead-letters or expires anything itself.
  */
-final class ProxyQueue extends QueueImpl {
+final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBacklog {
     private final RemoteContext context;
     private final Decisions decisions;
     private final ProxyFeed feed;
@@ -77,6 +79,11 @@ final class ProxyQueue extends QueueImpl {
                 .setRoutingType(real.getRoutingType())
                 .setDurable(real.isDurable())
                 .setTemporary(real.isTemporary());
+    }
+
+    @Override
+    public CompletableFuture<Long> measureBacklog() {
+        return CompletableFuture.supplyAsync(feed::measureBacklog, feed::execute).thenCompose(bytes -> bytes);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.artemis.feature.remote.MqttShards;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
+import io.quorummq.core.artemis.limit.StalledConnections;
 import io.quorummq.core.artemis.message.convert.DeferredWriter;
 import io.quorummq.core.artemis.message.convert.EncodingFailures;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionCallback;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -78,6 +80,10 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         this.session = session;
         this.encoder = new PublishEncoder(artemis, InstantSource.system());
         this.defaultInFlightMax = protocol.getDefaultMaximumInFlightPublishMessages();
+        ((NettyConnection) artemis.connection().getTransportConnection())
+                .getChannel()
+                .attr(StalledConnections.IS_SESSION_TRANSIENT)
+                .set(() -> !session.isPersistent());
     }
 
     /**

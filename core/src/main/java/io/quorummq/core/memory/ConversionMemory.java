@@ -87,6 +87,11 @@ public final class ConversionMemory {
         return !waiting.isEmpty() && !hasRoom(waiting.iterator().next().bytes, unsentBytes);
     }
 
+    /** Returns the number of reservations that have not been granted. */
+    public synchronized int waitingCount() {
+        return waiting.size();
+    }
+
     private synchronized void beginComputation(long bytes) {
         await(() -> computedBytes == 0 || hasRoom(bytes, reservedBytes), Long.MAX_VALUE);
         computedBytes += bytes;

@@ -18,7 +18,7 @@ public record ConversionCost(long memoryBytes, long countedBytes) {
     private static final ConversionCost NONE = new ConversionCost(0, 0);
 
     /** Smaller bodies need no reservation, because the number of threads limits their total. */
-    private static final int LARGE_BYTES_MIN = 256 << 10;
+    static final int LARGE_BYTES_MIN = 256 << 10;
 
     /** A body that is converted in pieces exists once, and text at most doubles. */
     private static final int COPIES_IN_PIECES = 2;

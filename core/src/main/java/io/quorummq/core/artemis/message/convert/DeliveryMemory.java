@@ -33,8 +33,12 @@ public record DeliveryMemory(
 
     /** Returns whether the connection can take the message now. If not, the consumer is prompted later. */
     boolean admitsOutput(ServerConsumer consumer, MessageReference ref) {
-        var bytes = queuedBytes(ref.getMessage());
-        if (output == null || !(consumer instanceof ReadyListener prompt) || output.admits(consumer, bytes, prompt)) {
+        if (output == null || output.hasRoom(consumer)) {
+            return true;
+        }
+        var stored = ref.getMessage();
+        var bytes = queuedBytes(stored, StoredBody.unreadBytes(stored));
+        if (output.admits(consumer, bytes, (ReadyListener) consumer)) {
             return true;
         }
         consumer.addAttachment(DENIED, bytes);
@@ -42,8 +46,8 @@ public record DeliveryMemory(
     }
 
     /** Estimates the bytes that a delivery queues. A large body is either streamed, or has reserved memory of its own. */
-    private static long queuedBytes(Message stored) {
-        return Math.min(ConnectionOutput.WINDOW_BYTES_MAX, StoredBody.unreadBytes(stored)) + stored.getEncodeSize();
+    private static long queuedBytes(Message stored, long unreadBytes) {
+        return Math.min(ConnectionOutput.WINDOW_BYTES_MAX, unreadBytes) + stored.getEncodeSize();
     }
 
     /**
@@ -87,17 +91,18 @@ public record DeliveryMemory(
 
     /** Runs the delivery of an admitted message, and keeps its memory until the connection has sent it. */
     int deliver(ServerConsumer consumer, Message stored, IntSupplier delivery) {
-        var reservation = ConversionCost.isLarge(stored)
+        var unreadBytes = StoredBody.unreadBytes(stored);
+        var reservation = unreadBytes >= ConversionCost.LARGE_BYTES_MIN
                 ? DeliveryReservation.of(consumer).filter(DeliveryReservation::use)
                 : Optional.<DeliveryReservation>empty();
         if (reservation.isEmpty()) {
             var reported = delivery.getAsInt();
             // AMQP and MQTT count messages.
-            onQueued(reported == 1 ? queuedBytes(stored) : reported);
+            onQueued(reported == 1 ? queuedBytes(stored, unreadBytes) : reported);
             return reported;
         }
         // Only core and STOMP report the size of a delivery. For the others, core text can grow by half.
-        var unsentBytes = StoredBody.unreadBytes(stored) * 3 / 2;
+        var unsentBytes = unreadBytes * 3 / 2;
         try {
             var reported = delivery.getAsInt();
             var format = WireFormat.of(consumer);

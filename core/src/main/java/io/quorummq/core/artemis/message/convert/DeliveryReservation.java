@@ -3,9 +3,11 @@ package io.quorummq.core.artemis.message.convert;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import io.quorummq.core.memory.ConversionMemory;
+import io.quorummq.core.memory.SocketMemory;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,13 +17,18 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The memory for one converted message, from its request until the message is sent. A consumer has at most one. */
 final class DeliveryReservation {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryReservation.class);
+    private static final LogLimiter WARNINGS = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
     private static final String ATTACHMENT = "quorummq-delivery-reservation";
-    private static final Duration STALL_CHECK_PAUSE = Duration.ofSeconds(1);
+    private static final Duration STALL_CHECK_PAUSE = Duration.ofMillis(500);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+
+    /** With more waiting conversions, the last would have to wait for many batches of stalled clients. */
+    private static final int CROWD = 100;
 
     private final ConversionMemory memory;
     private final ConversionMemory.Reservation reserved;
@@ -136,7 +143,8 @@ final class DeliveryReservation {
         if (state.get() == State.RELEASED) {
             return;
         }
-        if (output.stalledFor().compareTo(ConnectionOutput.STALL_MAX) >= 0 && memory.isBlockedByClients()) {
+        var patience = memory.waitingCount() > CROWD ? SocketMemory.STALL_MIN : ConnectionOutput.STALL_MAX;
+        if (output.stalledFor().compareTo(patience) >= 0 && memory.isBlockedByClients()) {
             disconnect();
         } else {
             BackgroundTasks.after(channel.eventLoop(), STALL_CHECK_PAUSE, this::closeIfStalled);
@@ -144,7 +152,7 @@ final class DeliveryReservation {
     }
 
     private void disconnect() {
-        LOG.warn(
+        LOG.atLevel(WARNINGS.allows() ? Level.WARN : Level.DEBUG).log(
                 "Closing the connection from {}: the client has not read a large message in time, and other"
                         + " consumers wait for its memory. Unacknowledged messages will be redelivered.",
                 output.clientAddress());

@@ -113,7 +113,7 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
 
     /** Returns whether the consumer may get so many bytes now. If not, the listener is called when that may have changed. */
     public boolean admits(ServerConsumer consumer, long bytes, ReadyListener retry) {
-        if (hasRoom(consumer, bytes)) {
+        if (hasMemory(bytes) && hasRoomInWindow(consumer)) {
             return true;
         }
         denied.add(retry);
@@ -128,8 +128,9 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
         return hasRoomInWindow(consumer);
     }
 
-    boolean hasRoom(ServerConsumer consumer, long bytes) {
-        return hasRoomInWindow(consumer) && hasMemory(bytes);
+    /** Returns whether the consumer may get a message of any size now. */
+    public boolean hasRoom(ServerConsumer consumer) {
+        return memory.freeBytes() > 0 && hasRoomInWindow(consumer);
     }
 
     private boolean hasMemory(long bytes) {

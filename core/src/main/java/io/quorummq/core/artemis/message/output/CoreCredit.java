@@ -40,7 +40,7 @@ public final class CoreCredit implements ReadyListener {
     /** Holds back the next chunk until the connection has room for it. */
     public static void pauseUnlessAdmitted(ServerConsumer consumer, ConnectionOutput output) {
         var available = availableTo(consumer);
-        if (available == null || output.hasRoom(consumer, ConnectionOutput.WINDOW_BYTES_MAX)) {
+        if (available == null || output.hasRoom(consumer)) {
             return;
         }
         var credit = consumer.getAttachment(ATTACHMENT) instanceof CoreCredit known ? known : new CoreCredit(consumer);

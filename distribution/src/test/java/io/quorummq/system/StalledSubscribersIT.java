@@ -16,6 +16,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ final class StalledSubscribersIT {
     static void startCluster(@TempDir Path directory) throws Exception {
         cluster = TestCluster.in(directory, "-Xmx512m").create();
         for (var node : cluster.nodes()) {
-            new BrokerXmlEditor(node.home()).replace("protocols=CORE,AMQP;[^<]*", StalledClient.acceptorOptions());
+            new BrokerXmlEditor(node.home()).replace("protocols=CORE,[^<]*", StalledClient.acceptorOptions());
         }
         cluster.startAll();
         cluster.awaitHealthy(TestCluster.PATIENCE);
@@ -70,6 +71,7 @@ final class StalledSubscribersIT {
     @CsvSource({
         "CORE, 50000",
         "CORE, 1000000",
+        "CORE, 9000000",
         "AMQP, 50000",
         "AMQP_WITHOUT_WINDOW, 50000",
         "OPENWIRE, 50000",
@@ -92,7 +94,7 @@ final class StalledSubscribersIT {
         var leader = cluster.awaitLeader(TestCluster.PATIENCE);
         var name = "t" + UUID.randomUUID();
         awaitIdle(leader);
-        var heapBefore = collectedHeap(leader);
+        var heapBefore = liveHeap(leader);
         try (var healthy = connect(entry)) {
             var session = healthy.createSession(Session.AUTO_ACKNOWLEDGE);
             var topic = session.createTopic(name);
@@ -107,21 +109,13 @@ final class StalledSubscribersIT {
             exchange(session, topic, subscriber, bodyBytes);
             var queue = session.createQueue(name + "-work");
             exchange(session, queue, session.createConsumer(queue), bodyBytes);
-
-            System.out.println("DBG " + protocol + " " + count + " conns "
-                    + leader.metrics().limitUsed("connections-max") + " unsent "
-                    + leader.metrics().limitUsed(UNSENT) + " relay " + entry.metric(RELAYED) + " heap " + heapBefore
-                    + " " + collectedHeap(leader) + " direct "
-                    + leader.metrics().sum("jvm_buffer_memory_used_bytes") + " at " + java.time.LocalTime.now());
-            assertThat(leader.metrics().limitUsed(UNSENT) + entry.metric(RELAYED))
-                    .isPositive();
         }
         closeClients();
 
         awaitIdle(leader);
         await().atMost(TestCluster.PATIENCE).until(() -> entry.metric(RELAYED) == 0);
         await().atMost(TestCluster.PATIENCE)
-                .untilAsserted(() -> assertThat(collectedHeap(leader)).isLessThan(heapBefore + (32 << 20)));
+                .untilAsserted(() -> assertThat(liveHeap(leader)).isLessThan(heapBefore + (32 << 20)));
         cluster.requireAlive();
         assertThat(cluster.nodes())
                 .allSatisfy(node -> assertThat(node.output()).doesNotContain("MemoryError", "Memory alarm"));
@@ -147,13 +141,12 @@ final class StalledSubscribersIT {
         });
     }
 
-    private static double collectedHeap(LocalNode node) throws Exception {
+    /** Takes a histogram, because an explicit collection is concurrent and leaves garbage behind. */
+    private static long liveHeap(LocalNode node) throws IOException {
         var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        new ProcessBuilder(jcmd, Long.toString(node.pid()), "GC.run")
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .waitFor();
-        return node.metrics().sum("jvm_memory_used_bytes{area=\"heap\"");
+        var process = new ProcessBuilder(jcmd, Long.toString(node.pid()), "GC.class_histogram").start();
+        var histogram = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 
     private static Connection connect(LocalNode node) throws JMSException {

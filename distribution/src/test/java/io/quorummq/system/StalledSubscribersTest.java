@@ -18,11 +18,15 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +49,9 @@ final class StalledSubscribersTest {
               <property key="stalled-backlog-bytes-max" value="%d"/>
             </broker-plugin>""".formatted(UNSENT_BYTES_MAX, BACKLOG_BYTES_MAX);
 
+    private static final String STORE_PASSWORD = "storeSecret";
+
+    private static Path keyStore;
     private static TestNode node;
 
     private final String name = "q" + UUID.randomUUID();
@@ -53,11 +60,15 @@ final class StalledSubscribersTest {
     private Session session;
 
     @BeforeAll
-    static void startNode(@TempDir Path directory) throws IOException {
+    static void startNode(@TempDir Path directory) throws Exception {
+        keyStore = TestKeyStore.create(directory, STORE_PASSWORD);
+        var tls = ";sslEnabled=true;keyStorePath=" + keyStore + ";keyStorePassword=" + STORE_PASSWORD;
         node = new TestNode(
                 directory,
                 xml -> xml.replace("QueuePlugin\"/>", PLUGIN)
-                        .replaceFirst("protocols=CORE,AMQP;[^<]*", StalledClient.acceptorOptions()));
+                        .replace(">20M<", ">4M<")
+                        .replaceFirst("protocols=CORE,AMQP;[^<]*", StalledClient.acceptorOptions())
+                        .replaceFirst("protocols=AMQP;[^<]*", StalledClient.acceptorOptions() + tls));
     }
 
     @BeforeEach
@@ -100,6 +111,7 @@ final class StalledSubscribersTest {
     @CsvSource({
         "CORE, 50000",
         "CORE, 3000000",
+        "CORE, 9000000",
         "AMQP, 50000",
         "AMQP, 1000000",
         "OPENWIRE, 50000",
@@ -111,13 +123,32 @@ final class StalledSubscribersTest {
         var topic = session.createTopic(name);
         var consumer = session.createConsumer(topic);
         var client = stall(protocol, true);
-        var count = 3_000_000 / bytes;
+        var count = Math.max(1, 3_000_000 / bytes);
 
         send(topic, count, bytes);
         receive(consumer, count, bytes);
 
         assertThat(usage(ResourceLimit.UNSENT_BYTES).used()).isLessThan(UNSENT_BYTES_MAX / 2);
         client.read((long) count * bytes);
+    }
+
+    @Test
+    void encryptedDataIsLimitedToo() throws Exception {
+        var queue = session.createQueue(name);
+        send(queue, 60, BODY_BYTES);
+        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(KeyStore.getInstance(keyStore.toFile(), STORE_PASSWORD.toCharArray()));
+        var tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        var socket = tls.getSocketFactory().createSocket(connectTo(Port.AMQP), "localhost", node.port(Port.AMQP), true);
+
+        var worker = new StalledClient(socket, Protocol.STOMP, TestNode.CREDENTIAL, name, false);
+        stalled.add(worker);
+        await().during(Duration.ofMillis(100))
+                .until(() -> usage(ResourceLimit.UNSENT_BYTES).used() > 0);
+
+        assertThat(usage(ResourceLimit.UNSENT_BYTES).used()).isLessThan(UNSENT_BYTES_MAX / 4);
+        worker.read(60L * BODY_BYTES);
     }
 
     @Test
@@ -166,13 +197,15 @@ final class StalledSubscribersTest {
 
     private StalledClient stall(Protocol protocol, String destination, boolean isTopic) throws IOException {
         var before = usage(ResourceLimit.LINKS).used();
-        var socket =
-                StalledClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port(Port.CORE)));
-        var client = new StalledClient(socket, protocol, TestNode.CREDENTIAL, destination, isTopic);
+        var client = new StalledClient(connectTo(Port.CORE), protocol, TestNode.CREDENTIAL, destination, isTopic);
         stalled.add(client);
         await().pollInterval(Duration.ofMillis(5))
                 .until(() -> usage(ResourceLimit.LINKS).used() > before);
         return client;
+    }
+
+    private static Socket connectTo(Port port) throws IOException {
+        return StalledClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port(port)));
     }
 
     private void send(Destination destination, int count, int bytes) throws JMSException {
@@ -196,6 +229,8 @@ final class StalledSubscribersTest {
     }
 
     private static LimitUsage usage(ResourceLimit limit) {
-        return node.running().brokers().get(0).limits().get(limit.ordinal());
+        // In the remote mode, the clients are on the second shard.
+        var brokers = node.running().brokers();
+        return brokers.get(brokers.size() - 1).limits().get(limit.ordinal());
     }
 }

@@ -105,6 +105,39 @@ final class TcpFramesTest {
     }
 
     @Test
+    void unreadResponsesLeaveTheMemoryForRequestsToOthers() throws IOException {
+        var megabyte = 1 << 20;
+        try (var small = new CmqFixture(Map.of(
+                        "max-body-memory-bytes", "" + megabyte, "max-response-memory-bytes", "" + 64 * megabyte));
+                var stalled = loggedIn(connect(small));
+                var producer = loggedIn(connect(small))) {
+            small.server.bindTo(small.registry);
+            var unsent = small.registry.get("quorummq.cmq.unsent.bytes").gauge();
+            small.caller().call("CreateQueue", "queueName", "q", "maxMsgSize", "" + megabyte);
+            for (var i = 0; i < 16; i++) {
+                send(stalled, PULL);
+            }
+            await().until(() -> small.registry
+                            .get("quorummq.cmq.long.polls.waiting")
+                            .gauge()
+                            .value()
+                    == 16);
+            for (var i = 0; i < 16; i++) {
+                small.caller().call("SendMessage", "queueName", "q", "msgBody", "x".repeat(800_000));
+            }
+            await().until(() -> unsent.value() > megabyte);
+
+            send(producer, "080210fd07c20c86400a0171128040" + "78".repeat(8192));
+
+            readResponse(producer);
+            assertThat(small.caller().call("ReceiveMessage", "queueName", "q"))
+                    .containsEntry("msgBody", "x".repeat(8192));
+            stalled.getInputStream().close();
+            await().until(() -> unsent.value() == 0);
+        }
+    }
+
+    @Test
     void sendReachesAQueueWithAnExtendedName() throws IOException {
         fixture.caller().call("CreateQueue", "queueName", "a.é");
         try (var socket = loggedIn(connect())) {
@@ -174,6 +207,10 @@ final class TcpFramesTest {
     }
 
     private Socket connect() throws IOException {
+        return connect(fixture);
+    }
+
+    private static Socket connect(CmqFixture fixture) throws IOException {
         var socket = new Socket("127.0.0.1", fixture.server.endpoints().get(0).getPort());
         socket.setSoTimeout(20_000);
         return socket;

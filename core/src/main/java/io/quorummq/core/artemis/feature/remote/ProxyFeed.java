@@ -195,7 +195,8 @@ final class ProxyFeed {
     CompletableFuture<Long> measureBacklog() {
         var total = CompletableFuture.completedFuture(0L);
         if (context.engine().level().allows(FeatureLevel.BACKLOG_QUERY)) {
-            var name = List.of(CompositeAddress.extractQueueName(request.queue()).toString());
+            var name =
+                    List.of(CompositeAddress.extractQueueName(request.queue()).toString());
             for (var part : attachments.all()) {
                 total = total.thenCombine(
                         part.owner().query(Frame.Operation.MEASURE_BACKLOG, name),

@@ -83,7 +83,8 @@ final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBac
 
     @Override
     public CompletableFuture<Long> measureBacklog() {
-        return CompletableFuture.supplyAsync(feed::measureBacklog, feed::execute).thenCompose(bytes -> bytes);
+        return CompletableFuture.supplyAsync(feed::measureBacklog, feed::execute)
+                .thenCompose(bytes -> bytes);
     }
 
     @Override

@@ -152,10 +152,11 @@ final class DeliveryReservation {
     }
 
     private void disconnect() {
-        LOG.atLevel(WARNINGS.allows() ? Level.WARN : Level.DEBUG).log(
-                "Closing the connection from {}: the client has not read a large message in time, and other"
-                        + " consumers wait for its memory. Unacknowledged messages will be redelivered.",
-                output.clientAddress());
+        LOG.atLevel(WARNINGS.allows() ? Level.WARN : Level.DEBUG)
+                .log(
+                        "Closing the connection from {}: the client has not read a large message in time, and other"
+                                + " consumers wait for its memory. Unacknowledged messages will be redelivered.",
+                        output.clientAddress());
         output.evict();
     }
 

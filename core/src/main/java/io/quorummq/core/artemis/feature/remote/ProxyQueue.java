@@ -83,8 +83,7 @@ final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBac
 
     @Override
     public CompletableFuture<Long> measureBacklog() {
-        return CompletableFuture.supplyAsync(feed::measureBacklog, feed::execute)
-                .thenCompose(bytes -> bytes);
+        return CompletableFuture.completedFuture(feed).thenComposeAsync(ProxyFeed::measureBacklog, feed::execute);
     }
 
     @Override

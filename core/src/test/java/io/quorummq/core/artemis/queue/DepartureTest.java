@@ -190,6 +190,24 @@ final class DepartureTest {
 
     @ParameterizedTest
     @EnumSource
+    void expiryScanContinuesWithTheMessagesOnUnreadPages(Kind kind) throws Exception {
+        create(kind, settings -> settings.setPrefetchPageMessages(5));
+        queue.getPagingStore().startPaging();
+        var names = IntStream.range(0, 30).mapToObj(Integer::toString).toList();
+        for (var each : names) {
+            send(name, each, 1);
+        }
+        var sent = System.currentTimeMillis();
+        soon().until(() -> System.currentTimeMillis() > sent + 1);
+        assertThat(waitingIn(queue)).hasSizeLessThan(names.size());
+
+        queue.expireReferences();
+
+        soon().untilAsserted(() -> assertThat(waitingIn(target)).containsExactlyInAnyOrderElementsOf(names));
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void moveEndsAfterAHundredMessagesThatHaveToStay(Kind kind) throws Exception {
         create(kind, settings -> {});
         var names = IntStream.range(0, 105).mapToObj(Integer::toString).toList();

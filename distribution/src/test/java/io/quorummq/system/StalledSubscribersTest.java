@@ -66,7 +66,7 @@ final class StalledSubscribersTest {
         node = new TestNode(
                 directory,
                 xml -> xml.replace("QueuePlugin\"/>", PLUGIN)
-                        .replace(">20M<", ">4M<")
+                        .replace("<max-size-bytes>20M<", "<max-size-bytes>4M<")
                         .replaceFirst("protocols=CORE,AMQP;[^<]*", StalledClient.acceptorOptions())
                         .replaceFirst("protocols=AMQP;[^<]*", StalledClient.acceptorOptions() + tls));
     }

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 /**
  * The complete state of a replica at one log entry, except for the file contents. The log must be replayed up to
  * {@code redoUntil} before the files match the table. That value is greater than 0 only if the files were copied from a
- * source that kept applying entries during the copy.
+ * source that kept applying entries during the copy, or if {@link ObsoleteFiles} were deleted.
  */
 record Manifest(
         LogPosition position,

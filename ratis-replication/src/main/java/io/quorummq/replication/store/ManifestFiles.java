@@ -60,6 +60,21 @@ final class ManifestFiles {
         disk.fsyncDirectory("");
     }
 
+    /** Makes a store that opens from any of the intact manifests replay the log up to the index before it can be read. */
+    void requireRedoUntil(long index) throws IOException {
+        for (String name : newestFirst()) {
+            try {
+                var manifest = Manifest.decode(name, read(disk, name));
+                if (manifest.redoUntil() < index) {
+                    writeTemporary(manifest.withRedoUntil(index).encode());
+                    putInPlace(manifest.position());
+                }
+            } catch (DamageException e) {
+                damaged.add(e);
+            }
+        }
+    }
+
     void unlinkOld() throws IOException {
         var names = newestFirst();
         for (String old : names.subList(Math.min(KEPT, names.size()), names.size())) {

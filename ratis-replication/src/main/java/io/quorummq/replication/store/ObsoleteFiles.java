@@ -13,10 +13,12 @@ import java.util.stream.Collectors;
 public final class ObsoleteFiles {
     private final Disk disk;
     private final List<FileId> files;
+    private final long deletedByIndex;
 
     public ObsoleteFiles(Disk disk, ByteBuffer laterManifest) {
         this.disk = disk;
         var later = Manifest.decode("the source's manifest", laterManifest.duplicate());
+        deletedByIndex = later.position().index();
         var live = later.files().stream().map(FileImage::id).collect(Collectors.toSet());
         try {
             files = DataFiles.idsIn(disk).stream()
@@ -40,10 +42,16 @@ public final class ObsoleteFiles {
         }
     }
 
-    /** Deletes them. No store may be open. */
+    /**
+     * Deletes them. No store may be open. If no snapshot replaces the replica, it stays unreadable until it has applied the
+     * deletions from the log.
+     */
     public void delete() {
         try (var data = new DataFiles(disk, DataFiles.DIRECTORY, 1)) {
+            new ManifestFiles(disk).requireRedoUntil(deletedByIndex);
             files.forEach(data::unlink);
+        } catch (IOException e) {
+            throw new StoreFailureException("making room for a snapshot transfer", e);
         }
     }
 }

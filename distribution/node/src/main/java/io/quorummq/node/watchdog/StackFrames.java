@@ -66,12 +66,12 @@ record StackFrames(List<StackTraceElement> frames) {
         return entry.getClassName() + "." + entry.getMethodName();
     }
 
-    /** Returns whether the thread is in a plugin or waits for another process. */
+    /**
+     * Returns whether the thread is in a plugin or waits for another process. A wait for another shard does not count, because
+     * that shard may be the one that hangs.
+     */
     boolean callsOut() {
-        return frames.stream()
-                .anyMatch(frame -> !isIn(frame, OWN)
-                        || isIn(frame, CALLS_OUT)
-                        || frame.getMethodName().equals("withExtraThread"));
+        return frames.stream().anyMatch(frame -> !isIn(frame, OWN) || isIn(frame, CALLS_OUT));
     }
 
     boolean usesStorage() {

@@ -62,11 +62,12 @@ final class ThreadSampler implements JvmThreads {
 
     private static Activity activityOf(StackFrames stack, Sample before, Sample now, boolean isRunnable) {
         var usedNanos = now.cpuNanos() - before.cpuNanos();
-        if (stack.callsOut() || stack.usesStorage()) {
+        var isLong = now.repeats() >= LONG_TASK_SAMPLES;
+        if (stack.callsOut() || (isLong && stack.usesStorage())) {
             return usedNanos > 0 ? Activity.ADVANCING : Activity.WORKING;
         }
         var isAtWork = isRunnable || usedNanos >= WORK_NANOS_MIN || !Objects.equals(now.lock(), before.lock());
-        return isAtWork && now.repeats() >= LONG_TASK_SAMPLES ? Activity.WORKING : Activity.IDLE;
+        return isAtWork && isLong ? Activity.WORKING : Activity.IDLE;
     }
 
     /** Returns whether the thread or the owner of the lock that it waits for can run. That includes a call to the disk. */

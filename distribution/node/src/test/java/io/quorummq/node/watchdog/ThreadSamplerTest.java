@@ -3,8 +3,13 @@ package io.quorummq.node.watchdog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.thread.LazyWakeupThreadPool;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;
+import io.quorummq.replication.store.Disk;
+import io.quorummq.replication.store.Store;
+import io.quorummq.replication.store.StoreSettings;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -72,6 +77,30 @@ final class ThreadSamplerTest {
             return null;
         }));
 
+        assertThat(afterSamples()).isNotEqualTo(Activity.IDLE);
+    }
+
+    @Test
+    void threadThatWaitsForAnotherShardIsIdle() {
+        var pool = new LazyWakeupThreadPool(1, 1, Threads.factory("engine"));
+        try {
+            awaitWaiting(inEngine("client", () -> pool.withExtraThread(() -> new CountDownLatch(1).await(1, TimeUnit.DAYS))));
+
+            assertThat(afterSamples()).isEqualTo(Activity.IDLE);
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    @Test
+    void threadInTheStoreCountsOnlyInALongTask() {
+        var stalled = (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(),
+                new Class<?>[] {Disk.class},
+                (disk, method, arguments) -> new CountDownLatch(1).await(1, TimeUnit.DAYS));
+        awaitWaiting(inEngine("reading", () -> Store.open(stalled, StoreSettings.DEFAULT)));
+
+        assertThat(sampler.sample()).isEqualTo(Activity.IDLE);
         assertThat(afterSamples()).isNotEqualTo(Activity.IDLE);
     }
 

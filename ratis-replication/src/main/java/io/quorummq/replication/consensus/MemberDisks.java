@@ -3,8 +3,10 @@ package io.quorummq.replication.consensus;
 
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.ReplicaLag;
 import io.quorummq.replication.snapshot.RetainedLog;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,13 +75,13 @@ final class MemberDisks {
                 && !isMajority(1 + withRoom().size());
     }
 
-    /** Returns a follower that could accept producers as the leader, without this node's disk. */
-    Optional<UUID> successor() {
-        var roomy = withRoom();
-        return roomy.stream()
-                .filter(any -> isMajority(roomy.size()))
-                .map(Member::id)
-                .findFirst();
+    /** Returns the most current follower that could accept producers as the leader, without this node's disk. */
+    Optional<UUID> successor(List<ReplicaLag> lags) {
+        var roomy = withRoom().stream().map(Member::id).toList();
+        return lags.stream()
+                .filter(lag -> isMajority(roomy.size()) && roomy.contains(lag.member()))
+                .min(Comparator.comparingLong(ReplicaLag::entries))
+                .map(ReplicaLag::member);
     }
 
     private List<Member> withRoom() {

@@ -285,15 +285,14 @@ final class RunningMember {
     private void checkDisks() {
         disks.poll(division.getInfo().isLeader() ? membership.members() : List.of());
         var now = node.nanoTicker().getAsLong();
-        var successor = disks.successor();
-        if (successor.isPresent()
-                && leaderRole.leadership().isPresent()
-                && now - handOverAt >= 0
-                && node.space().isTooLowToLead()) {
+        if (leaderRole.leadership().isEmpty() || now - handOverAt < 0 || !node.space().isTooLowToLead()) {
+            return;
+        }
+        disks.successor(lags()).ifPresent(successor -> {
             LOG.warn("Shard {}: transferring leadership, because the disk of this node is nearly full", shard);
             handOverAt = now + 3 * FULL_DISK_HAND_OVER_MAX.toNanos();
-            handOver(successor.get(), FULL_DISK_HAND_OVER_MAX);
-        }
+            handOver(successor, FULL_DISK_HAND_OVER_MAX);
+        });
     }
 
     /** Ends a leadership that has lost its majority, in the two cases in which Ratis would take long to do so. */

@@ -3,7 +3,6 @@ package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.snapshot.RetainedLog;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,9 +31,8 @@ record ClosedMember(ShardResources resources, List<NodeAddress> others, long ind
         return 2 * responses.stream().filter(CompletableFuture::join).count() <= others.size() + 1;
     }
 
-    void refresh() throws IOException, InterruptedException {
-        if (resources.installer().isPresent()) {
-            resources.installer().get().transferToFreeSpace(others, indexMin);
-        }
+    CompletableFuture<Void> refresh() {
+        return resources.installer().map(installer -> installer.transferToFreeSpace(others, indexMin))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 }

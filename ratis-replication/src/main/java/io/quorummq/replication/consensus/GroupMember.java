@@ -18,12 +18,6 @@ public interface GroupMember extends AutoCloseable {
     /** Works like {@link LeaderRole#transferLeadership}. */
     CompletableFuture<Void> transferLeadership(UUID successor, Duration limit);
 
-    /**
-     * Starts a checkpoint soon, regardless of the settings. The log before the checkpoint is purged once it has
-     * finished.
-     */
-    void checkpointSoon();
-
     /** Returns whether this node is the leader, has started its services and may still write. */
     boolean isServing();
 

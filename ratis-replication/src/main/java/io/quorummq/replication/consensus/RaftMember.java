@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -469,7 +470,7 @@ public final class RaftMember implements GroupMember {
         return standing.part();
     }
 
-    @Override
+    /** Starts a checkpoint soon, regardless of the settings, so that a test need not wait for one. */
     public void checkpointSoon() {
         requireRunning().checkpoints().request();
     }
@@ -518,9 +519,18 @@ public final class RaftMember implements GroupMember {
 
     @Override
     public void refreshToFreeSpace() throws IOException, InterruptedException {
-        var closed = lastClosed;
-        if (closed.isPresent() && standing instanceof Closed && !discarded) {
-            closed.get().refresh();
+        CompletableFuture<Void> transfer;
+        // Under the lock, so that a discard either prevents the transfer or finds it running and stops it.
+        synchronized (this) {
+            if (lastClosed.isEmpty() || !(standing instanceof Closed) || discarded) {
+                return;
+            }
+            transfer = lastClosed.get().refresh();
+        }
+        try {
+            transfer.get();
+        } catch (ExecutionException e) {
+            throw new IOException("the snapshot transfer of shard " + shard.name() + " failed", e.getCause());
         }
     }
 

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Reserves disk space as a file of zeros. The file is deleted when the disk is nearly full, so that the node has room
- * to shorten its Raft log and step down.
+ * Reserves disk space as a file of zeros. The file is deleted when the node closes for a full disk or starts on one, so that
+ * it has room to open.
  */
 public final class ReserveFile implements DiskGuard.Reserve {
     private static final int CHUNK_BYTES = 1 << 20;

@@ -11,6 +11,7 @@ import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.ObsoleteFiles;
 import io.quorummq.replication.store.SnapshotImport;
 import io.quorummq.replication.store.SnapshotImport.Block;
+import io.quorummq.replication.store.SnapshotImport.LocalFiles;
 import io.quorummq.replication.store.StoreFailureException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,12 +50,23 @@ public final class SnapshotDownload {
     private final UUID target;
     private final Disk disk;
     private final DiskSpace space;
-    private final SnapshotImport.LocalFiles localFiles;
+    private final Mode mode;
     private final ConfigurationStore configurations;
     private final JoinThrottle throttle;
     private final LongConsumer progress;
     private volatile boolean cancelled;
-    private boolean mustLeaveRoom;
+
+    /** The state of the replica that receives the snapshot. */
+    enum Mode {
+        OPEN,
+        CLOSED,
+        /** It has closed for a full disk, and on such a disk accepts only a transfer that gains space. */
+        FREEING_SPACE;
+
+        LocalFiles localFiles() {
+            return this == OPEN ? LocalFiles.IN_USE : LocalFiles.AT_REST;
+        }
+    }
 
     /**
      * The result of a download: the log position of the copied state, the later index that replay must pass before the
@@ -87,7 +99,7 @@ public final class SnapshotDownload {
             UUID target,
             Disk disk,
             DiskSpace space,
-            SnapshotImport.LocalFiles localFiles,
+            Mode mode,
             ConfigurationStore configurations,
             JoinThrottle throttle,
             LongConsumer progress) {
@@ -97,15 +109,10 @@ public final class SnapshotDownload {
         this.target = target;
         this.disk = disk;
         this.space = space;
-        this.localFiles = localFiles;
+        this.mode = mode;
         this.configurations = configurations;
         this.throttle = throttle;
         this.progress = progress;
-    }
-
-    /** Makes the attempt fail on a nearly full disk even if it would write nothing, unless it frees enough space. */
-    void requireRoomAfterward() {
-        mustLeaveRoom = true;
     }
 
     /** Cancels the current attempt and any later one. Cancellation takes effect soon, not immediately. */
@@ -145,7 +152,7 @@ public final class SnapshotDownload {
         try {
             var manifest = manifest(source, offer);
             requireSpace(source, manifest);
-            var arriving = SnapshotImport.begin(disk, manifest, localFiles);
+            var arriving = SnapshotImport.begin(disk, manifest, mode.localFiles());
             var ended = false;
             try {
                 var missing = arriving.missing();
@@ -198,14 +205,16 @@ public final class SnapshotDownload {
     private void requireSpace(NodeAddress source, ByteBuffer manifest)
             throws InsufficientSpaceException, InterruptedException {
         var available = space.transferBytesMax();
-        var needed = SnapshotImport.bytesNeeded(disk, manifest, localFiles);
-        if (needed <= (mustLeaveRoom ? available : Math.max(0, available))) {
+        var needed = SnapshotImport.bytesNeeded(disk, manifest, mode.localFiles());
+        if (needed <= (mode == Mode.FREEING_SPACE ? available : Math.max(0, available))) {
             return;
         }
         var obsolete = new ObsoleteFiles(disk, manifest);
-        var availableWhileClosed = available + obsolete.bytes();
-        var neededWhileClosed = SnapshotImport.bytesNeeded(disk, manifest, SnapshotImport.LocalFiles.AT_REST);
-        if (localFiles == SnapshotImport.LocalFiles.AT_REST && needed <= availableWhileClosed) {
+        var obsoleteBytes = obsolete.bytes();
+        var availableWhileClosed = Math.max(0, available + obsoleteBytes);
+        // Any gain helps a full disk, because it adds to those of the other shards and of purging the logs.
+        var isGain = mode == Mode.FREEING_SPACE && needed < obsoleteBytes;
+        if (isGain || (mode != Mode.OPEN && needed <= available + obsoleteBytes)) {
             LOG.info("Shard {}: deleting the files that {} has deleted, to make room for its snapshot", shard, source);
             obsolete.delete();
             return;
@@ -215,10 +224,11 @@ public final class SnapshotDownload {
         } catch (PeerRejectedException | IOException e) {
             LOG.debug("Shard {}: node {} keeps its export until the lease expires", shard, source, e);
         }
-        if (localFiles == SnapshotImport.LocalFiles.IN_USE && neededWhileClosed <= Math.max(0, availableWhileClosed)) {
+        var neededWhileClosed = mode == Mode.OPEN ? SnapshotImport.bytesNeeded(disk, manifest, LocalFiles.AT_REST) : needed;
+        if (mode == Mode.OPEN && neededWhileClosed <= availableWhileClosed) {
             throw new InsufficientSpaceException(needed, Math.max(0, available), true);
         }
-        throw new InsufficientSpaceException(neededWhileClosed, Math.max(0, availableWhileClosed), false);
+        throw new InsufficientSpaceException(neededWhileClosed, availableWhileClosed, false);
     }
 
     /** Asks nodes to retain their logs after the given index for the duration of a lease. They may decline. */

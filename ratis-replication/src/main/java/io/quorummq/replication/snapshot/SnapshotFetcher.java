@@ -8,7 +8,6 @@ import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.snapshot.SnapshotDownload.DownloadedSnapshot;
 import io.quorummq.replication.store.Disk;
-import io.quorummq.replication.store.SnapshotImport.LocalFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +44,7 @@ public final class SnapshotFetcher implements AutoCloseable {
                 id,
                 disk,
                 UNCHECKED,
-                LocalFiles.AT_REST,
+                SnapshotDownload.Mode.CLOSED,
                 snapshot -> {},
                 new JoinThrottle(shard, () -> 0),
                 bytes -> {});

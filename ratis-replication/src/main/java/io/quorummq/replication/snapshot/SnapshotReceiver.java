@@ -8,10 +8,10 @@ import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.snapshot.SnapshotDownload.ConfigurationStore;
 import io.quorummq.replication.snapshot.SnapshotDownload.DownloadedSnapshot;
+import io.quorummq.replication.snapshot.SnapshotDownload.Mode;
 import io.quorummq.replication.state.Replica;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.SnapshotImport;
-import io.quorummq.replication.store.SnapshotImport.LocalFiles;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreFailureException;
 import java.io.IOException;
@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -73,8 +72,6 @@ public final class SnapshotReceiver {
 
     /** Whether the staging directory holds the blocks of a failed attempt, from which the next one continues. */
     private volatile boolean resumable;
-
-    private volatile boolean isFreeingSpace;
 
     /** The open Raft member that has fallen behind and needs a snapshot transfer. */
     public interface LaggingMember {
@@ -167,7 +164,7 @@ public final class SnapshotReceiver {
         part.keepLog(true);
         try {
             var fetched = attempt(
-                    part::others, LocalFiles.IN_USE, indexMin, position -> part.appliedIndex() < position.index());
+                    part::others, Mode.OPEN, indexMin, position -> part.appliedIndex() < position.index());
             if (fetched != null) {
                 catchUpIndex = fetched.redoUntil();
                 part.reopen(fetched);
@@ -203,7 +200,7 @@ public final class SnapshotReceiver {
      */
     private @Nullable DownloadedSnapshot attempt(
             Supplier<List<NodeAddress>> others,
-            LocalFiles localFiles,
+            Mode mode,
             long indexMin,
             Predicate<LogPosition> stillWanted)
             throws InsufficientSpaceException {
@@ -214,7 +211,7 @@ public final class SnapshotReceiver {
         throttle.transferBegins();
         DownloadedSnapshot fetched = null;
         try {
-            fetched = downloadFromAny(others.get(), localFiles, indexMin, stillWanted);
+            fetched = downloadFromAny(others.get(), mode, indexMin, stillWanted);
             resumable = fetched == null && throttle.isJoining();
             return fetched;
         } finally {
@@ -235,7 +232,7 @@ public final class SnapshotReceiver {
     }
 
     private @Nullable DownloadedSnapshot downloadFromAny(
-            List<NodeAddress> sources, LocalFiles localFiles, long indexMin, Predicate<LogPosition> stillWanted)
+            List<NodeAddress> sources, Mode mode, long indexMin, Predicate<LogPosition> stillWanted)
             throws InsufficientSpaceException {
         for (var source : sources) {
             var fetch = new SnapshotDownload(
@@ -245,13 +242,10 @@ public final class SnapshotReceiver {
                     self,
                     replica.disk(),
                     space,
-                    localFiles,
+                    mode,
                     configurations,
                     throttle,
                     bytesReceived::addAndGet);
-            if (isFreeingSpace) {
-                fetch.requireRoomAfterward();
-            }
             synchronized (this) {
                 if (stopped) {
                     throw new CancellationException("the snapshot transfer was stopped");
@@ -341,8 +335,13 @@ public final class SnapshotReceiver {
      * @return a future that completes after {@code then}, or fails with a {@link CancellationException} if the
      *     transfer is stopped
      */
-    public synchronized CompletableFuture<Void> transferWhileClosed(
+    public CompletableFuture<Void> transferWhileClosed(
             Supplier<List<NodeAddress>> others, long indexMin, Duration limit, TransferCallback then) {
+        return startWhileClosed(others, Mode.CLOSED, indexMin, limit, then);
+    }
+
+    private synchronized CompletableFuture<Void> startWhileClosed(
+            Supplier<List<NodeAddress>> others, Mode mode, long indexMin, Duration limit, TransferCallback then) {
         if (working != null) {
             return CompletableFuture.failedFuture(new IllegalStateException(
                     "a snapshot transfer is already running on this node; try again when it has finished"));
@@ -353,7 +352,7 @@ public final class SnapshotReceiver {
         var thread = threads.newThread(() -> {
             Throwable failure = null;
             try {
-                then.finish(transferWhileClosed(others, indexMin, until));
+                then.finish(attemptUntil(others, mode, indexMin, until));
             } catch (IOException | RuntimeException | Error e) {
                 failure = e;
             } finally {
@@ -370,25 +369,14 @@ public final class SnapshotReceiver {
         return finished;
     }
 
-    /**
-     * Tries once to replace the files of a member that has closed for a full disk, if that leaves enough free space. Returns when
-     * the attempt has ended, and leaves the member closed.
-     */
-    public void transferToFreeSpace(List<NodeAddress> others, long indexMin) throws IOException, InterruptedException {
-        isFreeingSpace = true;
-        try {
-            transferWhileClosed(() -> others, indexMin, Duration.ZERO, fetched -> {
-                        if (fetched != null) {
-                            Store.finishImport(replica.disk());
-                            replica.damage().clear();
-                        }
-                    })
-                    .get();
-        } catch (ExecutionException e) {
-            throw new IOException("the snapshot transfer of shard " + shard + " failed", e.getCause());
-        } finally {
-            isFreeingSpace = false;
-        }
+    /** Starts one attempt to replace the files of a member that has closed for a full disk. The member stays closed. */
+    public CompletableFuture<Void> transferToFreeSpace(List<NodeAddress> others, long indexMin) {
+        return startWhileClosed(() -> others, Mode.FREEING_SPACE, indexMin, Duration.ZERO, fetched -> {
+            if (fetched != null) {
+                Store.finishImport(replica.disk());
+                replica.damage().clear();
+            }
+        });
     }
 
     /**
@@ -399,11 +387,11 @@ public final class SnapshotReceiver {
         void finish(@Nullable DownloadedSnapshot fetched) throws IOException;
     }
 
-    private @Nullable DownloadedSnapshot transferWhileClosed(
-            Supplier<List<NodeAddress>> others, long indexMin, long untilNanos) {
+    private @Nullable DownloadedSnapshot attemptUntil(
+            Supplier<List<NodeAddress>> others, Mode mode, long indexMin, long untilNanos) {
         while (true) {
             try {
-                var fetched = attempt(others, LocalFiles.AT_REST, indexMin, position -> true);
+                var fetched = attempt(others, mode, indexMin, position -> true);
                 if (fetched != null) {
                     catchUpIndex = fetched.redoUntil();
                     return fetched;

@@ -97,7 +97,8 @@ final class FullDiskSnapshotTransferTest {
     @Test
     void closedMemberMakesRoomFromTheFilesThatTheOthersHaveDeleted() throws Exception {
         var unchanged = replicas.files(away).resolve("data/" + UNCHANGED);
-        away.freeBytes = TRANSFER_MIN_FREE_BYTES - 1;
+        // Other shards or the log take so much that this shard alone cannot make enough room to reopen.
+        away.freeBytes = TRANSFER_MIN_FREE_BYTES / 2;
         FileBackedCluster.purge(cluster.othersThan(away));
         away.raft.refreshToFreeSpace();
         assertThat(away.raft.snapshotBytesReceived()).isZero();

@@ -349,9 +349,6 @@ final class SimulatedMember implements GroupMember, GroupMembership {
     }
 
     @Override
-    public void checkpointSoon() {}
-
-    @Override
     public CommittedLog committedLog() {
         throw new UnsupportedOperationException("backups are not simulated");
     }

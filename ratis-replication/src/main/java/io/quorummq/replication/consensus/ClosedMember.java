@@ -32,7 +32,9 @@ record ClosedMember(ShardResources resources, List<NodeAddress> others, long ind
     }
 
     CompletableFuture<Void> refresh() {
-        return resources.installer().map(installer -> installer.transferToFreeSpace(others, indexMin))
+        return resources
+                .installer()
+                .map(installer -> installer.transferToFreeSpace(others, indexMin))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 }

@@ -72,21 +72,21 @@ final class MemberDisks {
     /** Returns whether a write can be committed only with a follower that is below its {@code min-disk-free}. */
     boolean isMajorityFull() {
         return followers.stream().anyMatch(follower -> spareBytesOf(follower).equals(Optional.of(0L)))
-                && !isMajority(1 + withRoom().size());
+                && !isMajority(1 + withMoreThan(0).size());
     }
 
-    /** Returns the most current follower that could accept producers as the leader, without this node's disk. */
-    Optional<UUID> successor(List<ReplicaLag> lags) {
-        var roomy = withRoom().stream().map(Member::id).toList();
+    /** Returns the most current follower of those with more than the spare bytes, if they are a majority. */
+    Optional<UUID> successor(List<ReplicaLag> lags, long spareBytes) {
+        var roomy = withMoreThan(spareBytes).stream().map(Member::id).toList();
         return lags.stream()
                 .filter(lag -> isMajority(roomy.size()) && roomy.contains(lag.member()))
                 .min(Comparator.comparingLong(ReplicaLag::entries))
                 .map(ReplicaLag::member);
     }
 
-    private List<Member> withRoom() {
+    private List<Member> withMoreThan(long spareBytes) {
         return followers.stream()
-                .filter(follower -> spareBytesOf(follower).orElse(0L) > 0)
+                .filter(follower -> spareBytesOf(follower).orElse(0L) > spareBytes)
                 .toList();
     }
 

@@ -285,10 +285,13 @@ final class RunningMember {
     private void checkDisks() {
         disks.poll(division.getInfo().isLeader() ? membership.members() : List.of());
         var now = node.nanoTicker().getAsLong();
-        if (leaderRole.leadership().isEmpty() || now - handOverAt < 0 || !node.space().isTooLowToLead()) {
-            return;
+        if (leaderRole.leadership().isPresent() && now - handOverAt >= 0) {
+            node.space().successorSpareBytes().ifPresent(spareBytes -> makeWay(spareBytes, now));
         }
-        disks.successor(lags()).ifPresent(successor -> {
+    }
+
+    private void makeWay(long spareBytes, long now) {
+        disks.successor(lags(), spareBytes).ifPresent(successor -> {
             LOG.warn("Shard {}: transferring leadership, because the disk of this node is nearly full", shard);
             handOverAt = now + 3 * FULL_DISK_HAND_OVER_MAX.toNanos();
             handOver(successor, FULL_DISK_HAND_OVER_MAX);

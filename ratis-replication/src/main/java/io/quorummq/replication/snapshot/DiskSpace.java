@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.snapshot;
 
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -25,9 +26,16 @@ public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
         return minFreeBytes / 2 + minFreeBytes / 8;
     }
 
-    /** Returns whether a leader should make way for a node that has room. */
-    public boolean isTooLowToLead() {
-        return freeBytes.getAsLong() < minFreeBytes / 2;
+    /**
+     * Returns the spare bytes that a majority must exceed for the leader to make way, or empty if it accepts producers itself. The
+     * margin keeps disks that fill together from passing the leadership around.
+     */
+    public OptionalLong successorSpareBytes() {
+        var free = freeBytes.getAsLong();
+        if (free >= minFreeBytes) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(free < minFreeBytes / 2 ? 0 : minFreeBytes);
     }
 
     /** Returns the free space below which a node that has its reserve closes. */

@@ -224,7 +224,8 @@ public final class SnapshotDownload {
         } catch (PeerRejectedException | IOException e) {
             LOG.debug("Shard {}: node {} keeps its export until the lease expires", shard, source, e);
         }
-        var neededWhileClosed = mode == Mode.OPEN ? SnapshotImport.bytesNeeded(disk, manifest, LocalFiles.AT_REST) : needed;
+        var neededWhileClosed =
+                mode == Mode.OPEN ? SnapshotImport.bytesNeeded(disk, manifest, LocalFiles.AT_REST) : needed;
         if (mode == Mode.OPEN && neededWhileClosed <= availableWhileClosed) {
             throw new InsufficientSpaceException(needed, Math.max(0, available), true);
         }

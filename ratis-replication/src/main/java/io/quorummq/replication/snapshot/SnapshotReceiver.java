@@ -163,8 +163,8 @@ public final class SnapshotReceiver {
         var mustClose = false;
         part.keepLog(true);
         try {
-            var fetched = attempt(
-                    part::others, Mode.OPEN, indexMin, position -> part.appliedIndex() < position.index());
+            var fetched =
+                    attempt(part::others, Mode.OPEN, indexMin, position -> part.appliedIndex() < position.index());
             if (fetched != null) {
                 catchUpIndex = fetched.redoUntil();
                 part.reopen(fetched);
@@ -199,10 +199,7 @@ public final class SnapshotReceiver {
      * attempt, because a limited transfer can take hours.
      */
     private @Nullable DownloadedSnapshot attempt(
-            Supplier<List<NodeAddress>> others,
-            Mode mode,
-            long indexMin,
-            Predicate<LogPosition> stillWanted)
+            Supplier<List<NodeAddress>> others, Mode mode, long indexMin, Predicate<LogPosition> stillWanted)
             throws InsufficientSpaceException {
         if (!resumable) {
             bytesReceived.set(0);

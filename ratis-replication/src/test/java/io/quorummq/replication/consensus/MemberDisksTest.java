@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests whom a leader with a full disk chooses as its successor. */
 final class MemberDisksTest {
-    private final List<Member> members = IntStream.range(0, 5).mapToObj(MemberDisksTest::member).toList();
+    private final List<Member> members =
+            IntStream.range(0, 5).mapToObj(MemberDisksTest::member).toList();
 
     @Test
     void successorIsTheMostCurrentFollowerWithRoom() {
@@ -24,9 +25,10 @@ final class MemberDisksTest {
                 member -> CompletableFuture.completedFuture(new RetainedLog(0, member.equals(full) ? 0 : 1)),
                 () -> 0);
         disks.poll(members);
+        var lags = List.of(lag(1, 90_000), lag(2, 0), lag(3, 2), lag(4, 500));
 
-        assertThat(disks.successor(List.of(lag(1, 90_000), lag(2, 0), lag(3, 2), lag(4, 500))))
-                .contains(members.get(3).id());
+        assertThat(disks.successor(lags, 0)).contains(members.get(3).id());
+        assertThat(disks.successor(lags, 1)).isEmpty();
     }
 
     private ReplicaLag lag(int member, long entries) {

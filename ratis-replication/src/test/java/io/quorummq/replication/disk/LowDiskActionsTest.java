@@ -102,6 +102,17 @@ final class LowDiskActionsTest {
         }
     }
 
+    @Test
+    void leaderThatRejectsProducersMakesWayForAMajorityWithPlentyOfRoom() throws Exception {
+        try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
+            var low = cluster.leader();
+            cluster.nodes.forEach(node -> node.freeBytes = 3 * TestCluster.MIN_FREE_BYTES);
+            low.freeBytes = TestCluster.MIN_FREE_BYTES - 1;
+
+            assertThat(cluster.leaderOtherThan(low)).isNotSameAs(low);
+        }
+    }
+
     private DiskGuard guard(TestCluster.Node node) {
         return new DiskGuard(
                 new DiskSpace(free::get, 800),

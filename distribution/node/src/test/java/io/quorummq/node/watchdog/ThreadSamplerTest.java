@@ -84,7 +84,8 @@ final class ThreadSamplerTest {
     void threadThatWaitsForAnotherShardIsIdle() {
         var pool = new LazyWakeupThreadPool(1, 1, Threads.factory("engine"));
         try {
-            awaitWaiting(inEngine("client", () -> pool.withExtraThread(() -> new CountDownLatch(1).await(1, TimeUnit.DAYS))));
+            awaitWaiting(inEngine(
+                    "client", () -> pool.withExtraThread(() -> new CountDownLatch(1).await(1, TimeUnit.DAYS))));
 
             assertThat(afterSamples()).isEqualTo(Activity.IDLE);
         } finally {

@@ -14,6 +14,9 @@ import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl.
  * the paging thread, except for {@link #isEmpty}.
  */
 final class ReopenedPages {
+    /** The message number of the acknowledgement with which Artemis marks the current page of a drained address. */
+    private static final int BOOKMARK = -1;
+
     /** The number of messages on each page. */
     private final Map<PageCursorInfo, Integer> sizes = new ConcurrentHashMap<>();
 
@@ -46,7 +49,8 @@ final class ReopenedPages {
 
     private static boolean isConsumed(PageCursorInfo page, int size) {
         synchronized (page) {
-            return page.getAcks() == null || page.getAcks().size() >= size;
+            var acks = page.getAcks();
+            return acks == null || acks.size() - (acks.containsKey(BOOKMARK) ? 1 : 0) >= size;
         }
     }
 }

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
@@ -356,6 +357,36 @@ class RewindTest {
 
             assertThat(take(engine, 3)).isEqualTo(range(2, 4));
             await().until(() -> !engine.gate().getPagingStore().isStorePaging());
+        }
+    }
+
+    /** Artemis leaves a bookmark among the acknowledgements of the page on which an address has drained. */
+    @Test
+    void unacknowledgedMessageOutlastsAReplayOfABookmarkedPage() throws Exception {
+        try (var engine = engine()) {
+            engine.create();
+            var pages = engine.gate().getPagingStore();
+            pages.startPaging();
+            send(engine, 0, 0);
+            assertThat(take(engine, 1)).containsExactly(0);
+            await().until(() -> !pages.isStorePaging());
+            now(engine.broker().update(engine.orders(), TestQueueAttributes.rewind(Duration.ofHours(1))));
+            var times = send(engine, 1, 4);
+            assertThat(engine.receive(1)).hasSize(1);
+            assertThat(take(engine, 3)).isEqualTo(range(2, 4));
+            rewind(engine, times.get(0));
+            send(engine, 5, 5);
+            assertThat(take(engine, 4)).isEqualTo(range(2, 5));
+
+            // The maintenance that closes the old page also completes the consumed ones.
+            var current = pages.getCurrentWritingPage();
+            clock.advance(Duration.ofMinutes(30));
+            await().until(() -> pages.getCurrentWritingPage() > current);
+            assertThat(pages.getExecutor().flush(20, TimeUnit.SECONDS)).isTrue();
+            engine.restart();
+            clock.advance(Duration.ofHours(12)); // Ends the lease.
+
+            assertThat(numbers(engine.take("orders", 1))).containsExactly(1);
         }
     }
 

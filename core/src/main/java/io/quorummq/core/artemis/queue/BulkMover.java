@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -63,8 +64,10 @@ final class BulkMover {
             operation.moveFromPages();
         } finally {
             try {
-                putBack(Stream.concat(operation.kept.stream(), operation.taken.stream())
-                        .toList());
+                putBack(
+                        Stream.concat(operation.kept.stream(), operation.taken.stream())
+                                .toList(),
+                        operation.firstUnread);
             } finally {
                 running.decrementAndGet();
                 queue.forceDelivery();
@@ -80,16 +83,40 @@ final class BulkMover {
         return operation.moved;
     }
 
+    /** Shows the messages that {@link #run} would take to the visitor, which runs under a lock of the queue. */
+    void inspect(Selection selection, Consumer<MessageReference> visitor) throws Exception {
+        var operation = new Operation(selection, (ref, tx) -> {
+            throw new IllegalStateException("an inspection moves no message");
+        });
+        operation.visitor = visitor;
+        operation.moveFromMemory();
+        operation.moveFromPages();
+    }
+
     /** Returns messages that count as in delivery to their places. Those of unread pages have none yet. */
     void putBack(List<MessageReference> refs) {
-        Predicate<MessageReference> isUnread = ref -> ref.isPaged() && ref.getSequence() == 0;
+        putBack(refs, Long.MAX_VALUE);
+    }
+
+    private void putBack(List<MessageReference> refs, long firstUnread) {
+        Predicate<MessageReference> isUnread =
+                ref -> ref.isPaged() && (ref.getSequence() == 0 || ref.getSequence() >= firstUnread);
         // The newest comes first, because a last-value queue keeps the first that returns for each key.
         var newestFirst =
                 Comparator.comparingLong(MessageReference::getSequence).reversed();
         queue.addSorted(
                 refs.stream().filter(isUnread.negate()).sorted(newestFirst).toList(), true);
-        refs.stream().filter(isUnread).forEach(ref -> queue.addTail(ref, false));
+        refs.stream().filter(isUnread).forEach(this::addUnread);
         refs.forEach(queue::decDelivering);
+    }
+
+    private void addUnread(MessageReference ref) {
+        synchronized (queue) {
+            if (!queue.deleteIfCleared(ref, false)) {
+                ref.setSequence(0);
+                queue.addTail(ref, false);
+            }
+        }
     }
 
     /** Finds a message in the same places, and leaves it there. */
@@ -122,7 +149,9 @@ final class BulkMover {
         private final List<MessageReference> kept = new ArrayList<>();
         private int selected;
         private int moved;
+        private long firstUnread = Long.MAX_VALUE;
         private @Nullable NotStored failure;
+        private @Nullable Consumer<MessageReference> visitor;
 
         Operation(Selection selection, Step step) {
             this.selection = selection;
@@ -163,8 +192,11 @@ final class BulkMover {
         /** Takes few until a message has left, because those that stay remain in memory. */
         private void takeBatch(PageIterator pages) {
             while (wantsMore() && taken.size() < (moved == 0 ? KEPT_MAX : BATCH_MAX) && pages.hasNext()) {
-                if (takeIfWanted(pages.next())) {
+                var ref = pages.next();
+                if (takeIfWanted(ref)) {
                     pages.remove();
+                    queue.reloadSequence(ref); // A purge recognizes the messages outside the list by this number.
+                    firstUnread = Math.min(firstUnread, ref.getSequence());
                 }
             }
         }
@@ -174,13 +206,17 @@ final class BulkMover {
         }
 
         private boolean takeIfWanted(MessageReference ref) {
-            var isWanted = selection.wanted().test(ref);
-            if (isWanted) {
-                queue.incDelivering(ref);
-                taken.add(ref);
-                selected++;
+            if (!selection.wanted().test(ref)) {
+                return false;
             }
-            return isWanted;
+            selected++;
+            if (visitor != null) {
+                visitor.accept(ref);
+                return false;
+            }
+            queue.incDelivering(ref);
+            taken.add(ref);
+            return true;
         }
 
         private void moveTaken() throws Exception {

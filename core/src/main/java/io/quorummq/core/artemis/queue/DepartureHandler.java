@@ -8,7 +8,9 @@ import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.deadletter.PendingMove;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
+import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
+import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -16,14 +18,15 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.Pair;
+import org.apache.activemq.artemis.api.core.RefCountMessage;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -31,7 +34,6 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
-import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -192,7 +194,7 @@ final class DepartureHandler {
 
     // --- Expiry ---
 
-    /** Expires a message that is outside the list, in a transaction of its own so that a failure affects no other. */
+    /** Expires a message that is outside the list. */
     void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
         if (Thread.holdsLock(queue)) {
             defer(() -> expire(ref, consumer, delivering));
@@ -201,24 +203,45 @@ final class DepartureHandler {
         if (queue.deleteIfCleared(ref, delivering)) {
             return;
         }
+        Optional<SimpleString> target;
+        try {
+            target = copies.expiryTarget(ref);
+        } catch (Exception e) {
+            retryExpiry(ref, delivering, "finding its expiry queue has failed: " + e);
+            return;
+        }
+        if (target.isEmpty()) {
+            copies.discard(ref, consumer, delivering);
+        } else {
+            moveExpired(ref, target, consumer, delivering);
+        }
+    }
+
+    /** Uses one transaction for each message, so that a failure affects no other. */
+    private void moveExpired(
+            MessageReference ref, Optional<SimpleString> target, @Nullable ServerConsumer consumer, boolean delivering)
+            throws Exception {
         var tx = new TransactionImpl(server.getStorageManager());
         PendingMove move;
         try {
-            move = copies.expire(ref, consumer, delivering, tx);
+            move = copies.expire(ref, target, consumer, delivering, tx);
             BulkMover.requireActive(tx);
         } catch (Exception e) {
-            retryExpiry(ref, delivering, tx, "routing it has failed: " + e);
+            retryExpiry(ref, delivering, "routing it has failed: " + e);
+            tx.rollback();
             return;
         }
         if (move.outcome() instanceof NotStored failure) {
-            retryExpiry(ref, delivering, tx, failure.describe());
+            retryExpiry(ref, delivering, failure.describe());
+            tx.rollback();
         } else {
+            RemovalReasons.state(ref, move.end());
             move.removal().run();
             tx.commit();
         }
     }
 
-    private void retryExpiry(MessageReference ref, boolean delivering, Transaction tx, String cause) throws Exception {
+    private void retryExpiry(MessageReference ref, boolean delivering, String cause) {
         if (!delivering) {
             queue.incDelivering(ref);
         }
@@ -227,7 +250,6 @@ final class DepartureHandler {
                 server.getScheduledPool(),
                 EXPIRY_RETRY_DELAY,
                 () -> queue.getExecutor().execute(() -> mover.putBack(List.of(ref))));
-        tx.rollback();
     }
 
     /** Starts Artemis' periodic search for expired messages, and runs {@code done} afterward. */
@@ -242,6 +264,7 @@ final class DepartureHandler {
 
     private boolean isExpiryDisabled() {
         return queue.isClosed()
+                || !server.getPostOffice().isStarted()
                 || queue.isMirrorController()
                 || queue.getAddress().equals(queue.getExpiryAddress());
     }
@@ -249,7 +272,8 @@ final class DepartureHandler {
     // --- Artemis' management operations, which return how many messages have left ---
 
     int expire(Selection selection) throws Exception {
-        return isExpiryDisabled() ? 0 : mover.run(selection, (ref, tx) -> copies.expire(ref, null, true, tx));
+        BulkMover.Step step = (ref, tx) -> copies.expire(ref, copies.expiryTarget(ref), null, true, tx);
+        return isExpiryDisabled() ? 0 : mover.run(selection, step);
     }
 
     int deadLetter(Selection selection) throws Exception {
@@ -290,25 +314,39 @@ final class DepartureHandler {
     /** Returns messages to the queues from which they came. It ignores those whose queue is not on this shard. */
     int retry(Selection selection) throws Exception {
         // Messages are selected under the monitor, where no queue can be looked up.
+        var names = new HashSet<String>();
+        mover.inspect(selection, ref -> originOf(ref).ifPresent(names::add));
         var origins = new HashMap<String, Binding>();
-        server.getPostOffice()
-                .getAllBindings()
-                .forEach(any -> origins.put(any.getUniqueName().toString(), any));
-        Function<MessageReference, Optional<Binding>> originOf = ref -> Optional.of(ref.getMessage())
-                .filter(message -> message.getAnnotationString(Message.HDR_ORIGINAL_ADDRESS) != null)
-                .map(message -> origins.get(message.getAnnotationString(Message.HDR_ORIGINAL_QUEUE)));
+        names.forEach(name -> origins.put(name, server.getPostOffice().getBinding(SimpleString.of(name))));
         return mover.run(
-                selection.and(ref -> originOf.apply(ref).isPresent()),
-                (ref, tx) -> copies.retry(ref, originOf.apply(ref).orElseThrow(), tx));
+                selection.and(ref -> originOf(ref).map(origins::get).isPresent()),
+                (ref, tx) -> copies.retry(ref, originOf(ref).map(origins::get).orElseThrow(), tx));
+    }
+
+    private static Optional<String> originOf(MessageReference ref) {
+        return Optional.of(ref.getMessage())
+                .filter(message -> message.getAnnotationString(Message.HDR_ORIGINAL_ADDRESS) != null)
+                .map(message -> message.getAnnotationString(Message.HDR_ORIGINAL_QUEUE));
     }
 
     /** Stores a copy of a message that stays, and returns whether the message was found. */
     boolean copy(long id, SimpleString target, @Nullable Binding only) throws Exception {
         var found = mover.find(id);
-        if (found.isPresent()) {
-            copies.copy(found.get(), target, only);
+        if (found.isEmpty()) {
+            return false;
         }
-        return found.isPresent();
+        var ref = found.get();
+        var copy = copies.copyOf(ref, target, Origin.OTHER);
+        // A large message that has left meanwhile may have lost its body before that was read.
+        if (ref.getMessage().isLargeMessage() && mover.find(id).isEmpty()) {
+            UnstoredMessages.deleteBody(copy);
+            if (!ref.isPaged() && ref.getMessage() instanceof RefCountMessage counted && counted.isReleased()) {
+                UnstoredMessages.deleteBody(ref.getMessage()); // Reading it has created an empty file.
+            }
+            return false;
+        }
+        copies.storeCopy(id, copy, only);
+        return true;
     }
 
     /** Returns whether a management operation keeps this thread from delivering messages and reading pages. */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.deadletter.PendingMove;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
@@ -12,6 +14,7 @@ import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -41,18 +44,38 @@ import org.slf4j.LoggerFactory;
 record MovedCopies(Queue queue, ActiveMQServer server, InstantSource clock) {
     private static final Logger LOG = LoggerFactory.getLogger(MovedCopies.class);
 
-    /** Routes no copy if the message's address has no expiry address, or nothing is bound to that. */
-    PendingMove expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering, Transaction tx)
-            throws Exception {
+    /** Returns nothing if the message's address has no expiry address, or nothing is bound to that. */
+    Optional<SimpleString> expiryTarget(MessageReference ref) throws Exception {
         var origin = Objects.requireNonNullElse(ref.getMessage().getAddressSimpleString(), queue.getAddress());
-        var target = DeadLetters.of(server).targets().ofExpired(origin);
+        return DeadLetters.of(server).targets().ofExpired(origin);
+    }
+
+    /** Deletes an expired message that has no target, which needs no transaction. */
+    void discard(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
+        RemovalReasons.state(ref, MessageEnd.EXPIRED);
+        queue.acknowledge(null, ref, AckReason.EXPIRED, consumer, delivering);
+        afterExpiry(ref, null, consumer);
+    }
+
+    private void afterExpiry(MessageReference ref, @Nullable SimpleString target, @Nullable ServerConsumer consumer) {
+        queue.getConsumersRefCount().check(); // The queue may be due for auto-deletion now.
+        report(ref, plugin -> plugin.messageExpired(ref, target, consumer));
+    }
+
+    /** Routes no copy if there is no target. */
+    PendingMove expire(
+            MessageReference ref,
+            Optional<SimpleString> target,
+            @Nullable ServerConsumer consumer,
+            boolean delivering,
+            Transaction tx)
+            throws Exception {
         PendingMove.Removal acknowledgement = () -> {
             queue.acknowledge(tx, ref, AckReason.EXPIRED, consumer, delivering);
             tx.addOperation(new TransactionOperationAbstract() {
                 @Override
                 public void afterCommit(Transaction committed) {
-                    queue.getConsumersRefCount().check(); // The queue may be due for auto-deletion now.
-                    report(ref, plugin -> plugin.messageExpired(ref, target.orElse(null), consumer));
+                    afterExpiry(ref, target.orElse(null), consumer);
                 }
             });
         };
@@ -62,7 +85,9 @@ record MovedCopies(Queue queue, ActiveMQServer server, InstantSource clock) {
         var copy = copyOf(ref, target.get(), Origin.EXPIRY);
         // A mirror expires the message itself.
         var context = new RoutingContextImpl(tx).setMirrorOption(RoutingContext.MirrorOption.disabled);
-        return new PendingMove(route(copy, Origin.EXPIRY, context, null), MessageEnd.MOVED_ON_EXPIRY, () -> {
+        var hasOnlyListeners = QueueAddress.targetsOf(server, target.get()).isEmpty();
+        var end = hasOnlyListeners ? MessageEnd.EXPIRED : MessageEnd.MOVED_ON_EXPIRY;
+        return new PendingMove(route(copy, Origin.EXPIRY, context, null), end, () -> {
             acknowledgement.run();
             report(
                     ref,
@@ -128,15 +153,16 @@ record MovedCopies(Queue queue, ActiveMQServer server, InstantSource clock) {
     }
 
     /** Stores a copy of a message that stays in its queue. */
-    void copy(MessageReference ref, SimpleString target, @Nullable Binding only) throws Exception {
+    void storeCopy(long originalId, Message copy, @Nullable Binding only) throws Exception {
+        var target = copy.getAddress();
         var context = new RoutingContextImpl(null).setDuplicateDetection(false);
-        if (route(copyOf(ref, target, Origin.OTHER), Origin.OTHER, context, only) != RoutingOutcome.Accepted.STORED) {
-            throw new ActiveMQIllegalStateException("failed to copy message " + ref.getMessageID() + ": " + target
+        if (route(copy, Origin.OTHER, context, only) != RoutingOutcome.Accepted.STORED) {
+            throw new ActiveMQIllegalStateException("failed to copy message " + originalId + ": " + target
                     + " does not store it, because it is disabled or full");
         }
     }
 
-    private Message copyOf(MessageReference ref, SimpleString target, Origin origin) throws Exception {
+    Message copyOf(MessageReference ref, SimpleString target, Origin origin) throws Exception {
         var original = ref.getMessage();
         var copy =
                 MessageCopier.copyForMove(original, server.getStorageManager().generateID());

@@ -6,6 +6,7 @@ import java.io.File;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The directory of a {@link LocalStorage}'s large messages, as a disk whose size a test can choose. */
 public final class SmallDisk extends File {
@@ -13,6 +14,7 @@ public final class SmallDisk extends File {
 
     private final AtomicLong peakBytes = new AtomicLong();
     private volatile long sizeBytes = -1;
+    private final transient AtomicReference<Runnable> beforeMeasuring = new AtomicReference<>(() -> {});
 
     /** Implemented by the storage manager. */
     interface Owner {
@@ -38,8 +40,14 @@ public final class SmallDisk extends File {
         return peakBytes.get();
     }
 
+    /** Runs the action once, just before the next large message is written or copied. */
+    public void beforeNextWrite(Runnable action) {
+        beforeMeasuring.set(action);
+    }
+
     @Override
     public long getUsableSpace() {
+        beforeMeasuring.getAndSet(() -> {}).run();
         if (sizeBytes < 0) {
             return super.getUsableSpace();
         }

@@ -8,11 +8,14 @@ import static org.apache.qpid.jms.message.JmsMessageSupport.MODIFIED_FAILED;
 import static org.apache.qpid.jms.message.JmsMessageSupport.REJECTED;
 import static org.apache.qpid.jms.message.JmsMessageSupport.RELEASED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorummq.core.artemis.engine.ManagementClient;
 import io.quorummq.core.artemis.engine.ProtocolTestClients;
+import io.quorummq.core.artemis.engine.SmallDisk;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.queue.balance.BalancedQueue;
@@ -37,11 +40,17 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -68,6 +77,8 @@ final class DepartureTest {
     private final ManagementClient control = new ManagementClient(clients, "queue." + name);
     private final List<Throwable> routedUnderLock = new CopyOnWriteArrayList<>();
     private final ActiveMQServerMessagePlugin observer = new RoutingObserver();
+    private final List<Boolean> acknowledgedInTransaction = new CopyOnWriteArrayList<>();
+    private ActiveMQServerQueuePlugin scanObserver = new ActiveMQServerQueuePlugin() {};
     private volatile Interference whileRouting = message -> {};
     private QueueImpl queue;
     private Queue target;
@@ -122,6 +133,7 @@ final class DepartureTest {
     @AfterEach
     void nothingWasRoutedUnderALockOfTheQueue() {
         engine.server().unRegisterBrokerPlugin(observer);
+        engine.server().unRegisterBrokerPlugin(scanObserver);
         assertThat(routedUnderLock).isEmpty();
     }
 
@@ -313,6 +325,118 @@ final class DepartureTest {
         });
     }
 
+    @Test
+    void expiryScanEndsWhenTheEngineStops() throws Exception {
+        create(Kind.ORDINARY, settings -> {});
+        queue.getPagingStore().startPaging();
+        send("a");
+        soon().until(() -> waitingIn(queue).contains("a"));
+        var postOffice = engine.server().getPostOffice();
+        var started = PostOfficeImpl.class.getDeclaredField("started");
+        started.setAccessible(true);
+        var scans = new AtomicInteger();
+        onExpiryScan(() -> {
+            started.set(postOffice, scans.incrementAndGet() > 3); // Ends a chain of scans that would be endless.
+            return null;
+        });
+        try {
+            queue.expireReferences();
+            IntStream.range(0, 10).forEach(round -> TestEngine.awaitExecutor(queue));
+
+            assertThat(scans).hasValue(1);
+        } finally {
+            engine.server().unRegisterBrokerPlugin(scanObserver);
+            started.set(postOffice, true);
+        }
+    }
+
+    private void onExpiryScan(Callable<?> action) {
+        scanObserver = new ActiveMQServerQueuePlugin() {
+            @Override
+            public void beforeExpiryScan(Queue scanned) {
+                if (scanned.getName().equals(queue.getName())) {
+                    assertThatNoException().isThrownBy(action::call);
+                }
+            }
+        };
+        engine.server().registerBrokerPlugin(scanObserver);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void expiredMessageIsDiscardedWithoutATransaction(Kind kind) throws Exception {
+        create(kind, settings -> settings.setExpiryAddress(SimpleString.of("")));
+        fill(Way.EXPIRY_SCAN);
+
+        leave(Way.EXPIRY_SCAN);
+
+        soon().untilAsserted(() -> {
+            assertThat(acknowledgedInTransaction).containsExactly(false);
+            assertThat(ends()).isEqualTo(Map.of(MessageEnd.EXPIRED, 1L));
+            assertThat(queue.getMessageCount()).isEqualTo(2);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXPIRY_SCAN", "EXPIRE_ONE"})
+    void expiredMessageThatOnlyAListenerGetsCountsAsDropped(Way way) throws Exception {
+        var topic = name + "-topic";
+        create(Kind.ORDINARY, settings -> settings.setExpiryAddress(SimpleString.of(topic)));
+        var listener = engine.server()
+                .createQueue(QueueConfiguration.of(name + "-listener")
+                        .setAddress(topic)
+                        .setRoutingType(RoutingType.MULTICAST)
+                        .setDurable(false));
+        fill(way);
+
+        leave(way);
+
+        soon().untilAsserted(() -> {
+            assertThat(waitingIn(listener)).containsExactly("b");
+            assertThat(ends()).isEqualTo(Map.of(MessageEnd.EXPIRED, 1L));
+        });
+    }
+
+    @Test
+    void purgeDuringAFailedMoveAlsoDeletesTheMessagesOfUnreadPages() throws Exception {
+        create(Kind.ORDINARY, settings -> {});
+        queue.getPagingStore().startPaging();
+        queue.pause();
+        send("a", "b");
+        target.setEnabled(false);
+        whileRouting = copy -> assertThatNoException().isThrownBy(queue::deleteAllReferences);
+
+        assertThatThrownBy(() -> queue.moveReferences(null, target.getAddress(), null))
+                .hasMessageContaining("the queue is disabled");
+
+        whileRouting = copy -> {};
+        queue.resume();
+        send("c");
+        soon().untilAsserted(() -> {
+            assertThat(waitingIn(queue)).containsExactly("c");
+            assertThat(queue.getMessageCount()).isOne();
+            assertThat(queue.getDeliveringCount()).isZero();
+            assertThat(ends()).isEqualTo(Map.of(MessageEnd.PURGED, 2L));
+        });
+    }
+
+    @Test
+    void largeMessageThatLeavesWhileItIsCopiedLeavesNoCopy() throws Exception {
+        assumeTrue(TestEngine.usesLocalStorage());
+        create(Kind.ORDINARY, settings -> {});
+        clients.send(CORE, name, "x".repeat(300_000));
+        var id = control.list("messageID", "listMessages", "").get(0);
+        SmallDisk.of(engine).beforeNextWrite(() -> {
+            assertThatNoException().isThrownBy(queue::deleteAllReferences);
+            soon().until(() -> engine.largeBodies().isEmpty());
+        });
+
+        assertThat(control.call("copyMessage", id, targetName())).isEqualTo(false);
+
+        assertThat(target.getMessageCount()).isZero();
+        soon().until(() -> engine.largeBodies().isEmpty());
+    }
+
     private void leave(Way way) throws Exception {
         var id = control.list("messageID", "listMessages", ONLY_B).get(0);
         switch (way) {
@@ -456,6 +580,14 @@ final class DepartureTest {
                 routedUnderLock.add(new IllegalStateException("routed under a lock"));
             }
             whileRouting.with(message);
+        }
+
+        @Override
+        public void messageAcknowledged(
+                Transaction tx, MessageReference ref, AckReason reason, ServerConsumer consumer) {
+            if (ref.getQueue().getName().equals(queue.getName())) {
+                acknowledgedInTransaction.add(tx != null);
+            }
         }
     }
 }

@@ -75,6 +75,13 @@ public final class MessageRouter implements SendStep {
         return run(Routing.begin(origin, message, context), true);
     }
 
+    /** Routes the diverted copy of a management notification. Neither it nor any further copy is dead-lettered. */
+    public void routeNotification(Message copy, RoutingContext context) throws Exception {
+        var routing = Routing.begin(Origin.OTHER, copy, context);
+        routing.isNotification = true;
+        run(routing, true);
+    }
+
     /**
      * Routes a new message that has the queue's address as if a client had sent it to the queue's {@linkplain
      * QueueAddress#destinationOf destination}, so the queue's filter and the diverts of the address apply.

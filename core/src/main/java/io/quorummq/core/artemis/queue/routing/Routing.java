@@ -39,6 +39,9 @@ public final class Routing {
     /** Whether the message has its qualified address only until Artemis has chosen the queue. */
     boolean dropsQueueName;
 
+    /** In the root, whether the message is the diverted copy of a management notification. */
+    boolean isNotification;
+
     boolean hasCopies;
     /** Whether an exclusive divert or a dead letter has taken the place of the address's queues. */
     boolean isReplaced;
@@ -89,7 +92,8 @@ public final class Routing {
     /** Works like {@link #begin} for a copy of this message. */
     Routing beginCopy(Origin kind, Message copy, RoutingContext settings, Divert maker) {
         var own = new RouterContext(settings);
-        own.routing = new Routing(kind, copy, own, own.getTransaction(), this, maker);
+        own.routing =
+                new Routing(root.isNotification ? Origin.OTHER : kind, copy, own, own.getTransaction(), this, maker);
         return own.routing;
     }
 

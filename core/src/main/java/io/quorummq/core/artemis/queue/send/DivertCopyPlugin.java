@@ -91,7 +91,7 @@ public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerB
     private void routeNotification(Divert divert, Message copy, RoutingContext context) {
         try {
             if (server.isActive()) {
-                MessageRouter.of(server).route(copy, Origin.OTHER, context);
+                MessageRouter.of(server).routeNotification(copy, context);
             }
         } catch (Exception e) {
             if (WARNINGS.allows()) {

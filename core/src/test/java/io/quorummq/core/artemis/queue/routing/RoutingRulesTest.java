@@ -5,6 +5,7 @@ import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -504,6 +505,22 @@ final class RoutingRulesTest {
         broker.awaitCount(target, 2L * queues.size());
         broker.control(target).removeAllMessages();
         assertNoBodiesBut(bodies);
+    }
+
+    @Test
+    void undeliverableCopyOfADivertedNotificationIsNoDeadLetter() throws Exception {
+        var notifications = broker.server().getConfiguration().getManagementNotificationAddress();
+        var audit = source + "-audit";
+        broker.create(audit);
+        broker.divert(audit, target, false);
+        broker.divert(notifications.toString(), audit, false);
+
+        broker.create(source + "-new");
+        await().until(() -> broker.count(audit) > 0);
+        broker.server().destroyDivert(SimpleString.of(notifications + "-to-" + audit));
+        broker.send(dead);
+
+        assertEachHasOne(dead);
     }
 
     @Test

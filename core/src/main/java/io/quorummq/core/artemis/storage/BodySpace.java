@@ -35,10 +35,12 @@ final class BodySpace {
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong counted = new AtomicLong();
 
-    private enum Use {
+    enum Use {
         ARRIVAL,
         /** A copy of a stored message. It may go below the limit, because a move must not wait for the space that it frees. */
         COPY,
+        /** A copy whose original is about to be deleted in any case. It may use all of the free space. */
+        LAST_COPY,
         /** A file with a gap. Artemis' AMQP readers go on with the next frame after a failure. */
         FAILED
     }
@@ -54,12 +56,12 @@ final class BodySpace {
     }
 
     /** Rejects a copy that would not fit, before any of it is written. */
-    void requireForCopy(long bodyBytes) throws IOException, ActiveMQAddressFullException {
-        require(Use.COPY, bodyBytes + Math.min(bodyBytes, LOG_BYTES_MAX), bodyBytes);
+    void requireForCopy(Use use, long bodyBytes) throws IOException, ActiveMQAddressFullException {
+        require(use, bodyBytes + Math.min(bodyBytes, LOG_BYTES_MAX), bodyBytes);
     }
 
-    void markAsCopy(SequentialFile file) {
-        uses.put(file, Use.COPY);
+    void mark(SequentialFile file, Use use) {
+        uses.put(file, use);
     }
 
     /** Appends to a file. After any failure, the file is deleted and all later writes to it fail too. */
@@ -93,7 +95,11 @@ final class BodySpace {
     private void require(Use use, long extraBytes, long bodyBytes) throws IOException, ActiveMQAddressFullException {
         var disk = storage.disk();
         var required = limit.keptFreeBytes(disk::getTotalSpace);
-        var floor = use == Use.COPY ? required / 4 * 3 : required;
+        var floor = switch (use) {
+            case LAST_COPY -> 0;
+            case COPY -> required / 4 * 3;
+            default -> required;
+        };
         while (true) {
             var known = counted.get();
             var free = disk.getUsableSpace();
@@ -110,6 +116,10 @@ final class BodySpace {
     }
 
     private ActiveMQAddressFullException full(Use use, long free, long floor, long bodyBytes) {
+        if (use == Use.LAST_COPY) {
+            return new ActiveMQAddressFullException("the disk is full: " + free
+                    + " bytes are free, which is too little for the copy of a message of " + bodyBytes + " bytes");
+        }
         var subject = use == Use.COPY ? "the copy of a message of " : "a message of at least ";
         return new ActiveMQAddressFullException("the disk is full: " + free + " bytes are free, and " + subject
                 + bodyBytes + " bytes would leave fewer than " + floor + ", which is "

@@ -59,7 +59,7 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
     @Override
     public void requireSpaceForCopy(LargeServerMessage original) throws ActiveMQException {
         try {
-            space.requireForCopy(original.getLargeBody().getBodySize());
+            space.requireForCopy(useOfCopy(original), original.getLargeBody().getBodySize());
         } catch (IOException e) {
             throw new ActiveMQIOErrorException("failed to measure the free disk space: " + e.getMessage(), e);
         }
@@ -68,7 +68,11 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
     @Override
     public void beginCopy(LargeServerMessage original, LargeServerMessage copy) throws ActiveMQException {
         requireSpaceForCopy(original);
-        space.markAsCopy(copy.getAppendFile());
+        space.mark(copy.getAppendFile(), useOfCopy(original));
+    }
+
+    private static BodySpace.Use useOfCopy(LargeServerMessage original) {
+        return MessageCopier.isExemptFromDiskLimit(original) ? BodySpace.Use.LAST_COPY : BodySpace.Use.COPY;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
+import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
@@ -67,12 +68,14 @@ public final class UnreadBodyPlugin implements ActiveMQServerConsumerPlugin {
         var queue = consumer.getQueue();
         try {
             var message = ref.getMessage();
+            MessageCopier.exemptFromDiskLimit(message);
             if (((LargeServerMessage) message).getStorageManager() instanceof EngineStorageManager) {
                 store(queue, message, tx);
                 return;
             }
             // The body of another shard's message is in a temporary file, where its copies would be too.
             IncomingBody.routeAsLarge(server.getStorageManager(), message, file -> copyBody(message, file), copy -> {
+                MessageCopier.exemptFromDiskLimit(copy);
                 store(queue, copy, tx);
                 UnstoredMessages.deleteBody(copy);
                 return RoutingStatus.OK;

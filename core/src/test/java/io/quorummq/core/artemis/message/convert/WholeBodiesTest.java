@@ -4,9 +4,12 @@ package io.quorummq.core.artemis.message.convert;
 import static io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol.CORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorummq.core.artemis.engine.ProtocolTestClients;
+import io.quorummq.core.artemis.engine.SmallDisk;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.storage.DiskLimit;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -17,6 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +70,25 @@ public final class WholeBodiesTest {
                 assertThat(letter.getStringProperty("_AMQ_DEAD_LETTER_REASON")).contains("before it had read the body");
                 assertThat(Arrays.equals(letter.getBody(byte[].class), body)).isTrue();
             }
+        }
+    }
+
+    @Test
+    void bodyThatWasNotReadIsKeptBelowTheDiskLimit() throws Exception {
+        assumeTrue(TestEngine.usesLocalStorage());
+        try (var clients = new ProtocolTestClients(engine)) {
+            var body = send(clients.connection(CORE), WholeBodies.BYTES_MAX + 1);
+            SmallDisk.of(engine).leave(-DiskLimit.DEFAULT_FREE_BYTES / 2);
+
+            receiveAndClose(clients.connection(CORE), Session.AUTO_ACKNOWLEDGE);
+
+            try (var session = clients.session(CORE)) {
+                var letter = session.createConsumer(session.createQueue("DLQ")).receive(10_000);
+                assertThat(letter).isNotNull();
+                assertThat(Arrays.equals(letter.getBody(byte[].class), body)).isTrue();
+            }
+        } finally {
+            SmallDisk.of(engine).leave(DiskLimit.DEFAULT_FREE_BYTES);
         }
     }
 

@@ -19,8 +19,11 @@ import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.cluster.Bridge;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBridgePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
@@ -267,6 +270,33 @@ class BrokerLinksTest {
             near.sendTo("outbox", "x".repeat(2000), Duration.ZERO);
 
             assertThat(far.take("inbox", 1)).containsExactly("x".repeat(2000));
+        }
+    }
+
+    @Test
+    void bridgeWithoutDuplicateDetectionLeavesOneDeadLetterOfEachRejectedMessage(
+            @TempDir Path nearHome, @TempDir Path farHome) throws Exception {
+        var links = LINKS.replace("<user>", "<use-duplicate-detection>false</use-duplicate-detection><user>");
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var near = linkedTo(far, nearHome, links);
+                var clients = new ProtocolTestClients(near)) {
+            limitSize(far, "inbox");
+            var attempts = new AtomicInteger();
+            near.server().registerBrokerPlugin(new ActiveMQServerBridgePlugin() {
+                @Override
+                public void beforeDeliverBridge(Bridge bridge, MessageReference ref) {
+                    attempts.incrementAndGet();
+                }
+            });
+
+            clients.send(Protocol.CORE, "outbox", "y".repeat(150_000));
+            clients.send(Protocol.CORE, "outbox", "x".repeat(2000));
+            clients.send(Protocol.CORE, "outbox", "x".repeat(2000));
+            clients.send(Protocol.AMQP, "outbox", "z".repeat(2000));
+
+            await().until(() -> attempts.get() >= 24 && far.gate("DLQ").getMessageCount() >= 3);
+            assertThat(far.gate("DLQ").getMessageCount()).isBetween(3L, 4L);
+            assertThat(near.gate("outbox").getMessageCount()).isEqualTo(4);
         }
     }
 

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.connection.flow;
 import io.netty.channel.ChannelPipeline;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.Confirmation;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -31,6 +32,9 @@ final class CoreInput extends FramedInput {
      */
     private static final SimpleString LARGE_MARK = SimpleString.of("_QMQ_CONFIRMATION");
 
+    /** The mark holds the code of the confirmation, and the id with which the message has arrived. */
+    private static final int MARK_BYTES = 1 + Long.BYTES;
+
     /** The confirmation of the send that this thread has begun last. Artemis may replace its message by a large one. */
     private static final ThreadLocal<Confirmation> SENDING = ThreadLocal.withInitial(() -> Confirmation.UNCERTAIN);
 
@@ -55,7 +59,10 @@ final class CoreInput extends FramedInput {
     }
 
     void onLargeHeader(SessionSendLargeMessage packet) {
-        var mark = new byte[] {codeOf(Confirmation.UNCERTAIN)};
+        var mark = ByteBuffer.allocate(MARK_BYTES)
+                .put(codeOf(Confirmation.UNCERTAIN))
+                .putLong(packet.getLargeMessage().getMessageID())
+                .array();
         packet.getLargeMessage().putBytesProperty(LARGE_MARK, mark);
         unfinished.put(channels.get(packet.getChannelID()), mark);
     }
@@ -71,11 +78,14 @@ final class CoreInput extends FramedInput {
     /** Takes over what was noted on arrival. Runs on the session's thread, before anything else sees the message. */
     static void beginSend(Message message) {
         var confirmation = Confirmation.of(message);
+        var sourceId = message.isLargeMessage() ? 0 : message.getMessageID();
         if (message.isLargeMessage()
                 && message instanceof ICoreMessage
-                && message.removeProperty(LARGE_MARK) instanceof byte[] mark) {
+                && message.removeProperty(LARGE_MARK) instanceof byte[] mark
+                && mark.length == MARK_BYTES) {
+            sourceId = ByteBuffer.wrap(mark).getLong(1);
             confirmation = Arrays.stream(Confirmation.values())
-                    .filter(candidate -> Arrays.equals(mark, new byte[] {codeOf(candidate)}))
+                    .filter(candidate -> mark[0] == codeOf(candidate))
                     .findAny()
                     .orElse(Confirmation.UNCERTAIN);
         }
@@ -83,6 +93,13 @@ final class CoreInput extends FramedInput {
         var isKeptByBridge = confirmation == Confirmation.UNCERTAIN
                 && message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null;
         SENDING.set(isKeptByBridge ? Confirmation.AWAITED : confirmation);
+        if (confirmation == Confirmation.UNCERTAIN && !isKeptByBridge && sourceId != 0) {
+            message.setUserContext(CoreInput.class, sourceId);
+        }
+    }
+
+    static long sourceIdOf(Message message) {
+        return message.getUserContext(CoreInput.class) instanceof Long id ? id : 0;
     }
 
     private static byte codeOf(Confirmation confirmation) {

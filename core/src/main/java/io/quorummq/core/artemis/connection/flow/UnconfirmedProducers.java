@@ -36,6 +36,14 @@ public final class UnconfirmedProducers {
         CoreInput.beginSend(message);
     }
 
+    /**
+     * Returns the id that a forwarded message had on the broker from which it comes, if its sender may be a core bridge
+     * without duplicate detection. Returns 0 otherwise.
+     */
+    public static long sourceIdOf(Message message) {
+        return CoreInput.sourceIdOf(message);
+    }
+
     /** Returns whether the client learns that the message, which it is sending, was rejected. */
     public static Confirmation confirmationOf(RemotingConnection connection, Message message) {
         var throttle = IncomingFlowControl.throttleOf(connection.getTransportConnection());

@@ -55,6 +55,7 @@ public final class DeadLetters {
     private final FeatureLevel level;
     private final InstantSource clock;
     private final LogLimiter warnings;
+    private final RecentSends ofForwardedSends = new RecentSends();
 
     /** The server of an engine. */
     public interface Owner {
@@ -75,6 +76,11 @@ public final class DeadLetters {
 
     public DeadLetterTargets targets() {
         return targets;
+    }
+
+    /** Returns the rejected sends that have a dead letter already, and that a bridge may repeat. */
+    public RecentSends ofForwardedSends() {
+        return ofForwardedSends;
     }
 
     /** Returns the reason for a message that was delivered too often. */

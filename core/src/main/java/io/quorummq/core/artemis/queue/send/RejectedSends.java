@@ -1,18 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.extension.DiscardedBody;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.limit.LimitExceededException;
+import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
 import io.quorummq.core.artemis.storage.HeldBody;
 import io.quorummq.core.artemis.tenant.TenantResolver;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -118,13 +127,40 @@ public record RejectedSends(ActiveMQServer server, ServerSession session, SendPo
                             CompositeAddress.isFullyQualified(destination) ? queue : null,
                             CheckType.SEND,
                             session);
+            var deadLetters = DeadLetters.of(server);
+            var repeated = identityIfForwarded(destination, message);
+            if (repeated != null && deadLetters.ofForwardedSends().contains(repeated)) {
+                return true;
+            }
             policy.admitDeadLetter(address, message);
-            return DeadLetters.of(server)
-                    .storeUndeliverableCopy(
-                            message, new Undeliverable(destination, causeOf(rejection), false, false), null);
+            var isStored = deadLetters.storeUndeliverableCopy(
+                    message, new Undeliverable(destination, causeOf(rejection), false, false), null);
+            if (isStored && repeated != null) {
+                deadLetters.ofForwardedSends().add(repeated);
+            }
+            return isStored;
         } catch (Exception e) {
             LOG.debug("Failed to dead-letter a rejected message to {}", destination, e);
             return false;
+        }
+    }
+
+    /** Returns what is equal for all attempts of a bridge to send the message, or null if no bridge can have sent it. */
+    private @Nullable UUID identityIfForwarded(SimpleString destination, Message message) throws IOException {
+        var sourceId = UnconfirmedProducers.sourceIdOf(message);
+        if (sourceId == 0) {
+            return null;
+        }
+        // An application can send a message that it has received several times, with different bodies.
+        try (var body = new CheckedInputStream(StoredBody.openStored(message), new CRC32C())) {
+            body.transferTo(OutputStream.nullOutputStream());
+            var parts = List.of(
+                    String.valueOf(session.getValidatedUser()),
+                    destination,
+                    sourceId,
+                    message.getTimestamp(),
+                    body.getChecksum().getValue());
+            return UUID.nameUUIDFromBytes(parts.toString().getBytes(UTF_8));
         }
     }
 

@@ -68,7 +68,11 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
     @Override
     public void beginCopy(LargeServerMessage original, LargeServerMessage copy) throws ActiveMQException {
         requireSpaceForCopy(original);
-        space.mark(copy.getAppendFile(), useOfCopy(original));
+        var use = useOfCopy(original);
+        space.mark(copy.getAppendFile(), use);
+        if (use == BodySpace.Use.LAST_COPY) {
+            MessageCopier.exemptFromDiskLimit(copy.toMessage()); // It has yet to be stored, and may be copied again.
+        }
     }
 
     private static BodySpace.Use useOfCopy(LargeServerMessage original) {

@@ -75,7 +75,6 @@ public final class UnreadBodyPlugin implements ActiveMQServerConsumerPlugin {
             }
             // The body of another shard's message is in a temporary file, where its copies would be too.
             IncomingBody.routeAsLarge(server.getStorageManager(), message, file -> copyBody(message, file), copy -> {
-                MessageCopier.exemptFromDiskLimit(copy);
                 store(queue, copy, tx);
                 UnstoredMessages.deleteBody(copy);
                 return RoutingStatus.OK;

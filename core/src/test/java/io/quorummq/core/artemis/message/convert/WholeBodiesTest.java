@@ -17,6 +17,7 @@ import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
+import org.apache.activemq.artemis.core.paging.impl.PagingManagerImpl;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,6 +80,7 @@ public final class WholeBodiesTest {
         try (var clients = new ProtocolTestClients(engine)) {
             var body = send(clients.connection(CORE), WholeBodies.BYTES_MAX + 1);
             SmallDisk.of(engine).leave(-DiskLimit.DEFAULT_FREE_BYTES / 2);
+            setDiskFull(true);
 
             receiveAndClose(clients.connection(CORE), Session.AUTO_ACKNOWLEDGE);
 
@@ -89,7 +91,15 @@ public final class WholeBodiesTest {
             }
         } finally {
             SmallDisk.of(engine).leave(DiskLimit.DEFAULT_FREE_BYTES);
+            setDiskFull(false);
         }
+    }
+
+    /** Does what the periodic check of the disk would. */
+    private static void setDiskFull(boolean isFull) throws ReflectiveOperationException {
+        var setter = PagingManagerImpl.class.getDeclaredMethod("setDiskFull", boolean.class);
+        setter.setAccessible(true);
+        setter.invoke(engine.server().getPagingManager(), isFull);
     }
 
     private static byte[] send(Connection connection, int bytes) throws JMSException {

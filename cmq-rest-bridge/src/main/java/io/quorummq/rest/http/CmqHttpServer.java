@@ -116,6 +116,7 @@ public final class CmqHttpServer implements AutoCloseable {
             var limit = new NetworkConnectionLimit(settings.maxConnections(), server);
             server.addBean(limit);
             server.start();
+            reviewResponses();
         } catch (EndpointException refused) {
             connectors.forEach(CmqConnector::close);
             throw refused;
@@ -124,6 +125,12 @@ public final class CmqHttpServer implements AutoCloseable {
             throw new IllegalStateException(
                     "failed to start the HTTP server of the CMQ API, so the API is unavailable on this node", e);
         }
+    }
+
+    /** Repeats until the server's scheduler stops. */
+    private void reviewResponses() {
+        server.getScheduler().schedule(this::reviewResponses, SocketMemory.STALL_MIN.dividedBy(2));
+        responses.review();
     }
 
     private void listen(ListenEndpoint endpoint, ConnectionFactory... protocols) {

@@ -72,7 +72,7 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
     }
 
     /**
-     * Counts a response that is about to be written, which may close other connections. The messages in their responses are
+     * Counts a response that is about to be written, which may close connections. The messages in their responses are
      * redelivered when their leases expire.
      *
      * @param isAlone whether no other response waits for this connection

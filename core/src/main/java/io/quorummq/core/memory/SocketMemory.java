@@ -37,6 +37,9 @@ public final class SocketMemory {
     /** The level to which closing lowers the total, so that the next message does not exceed the limit again. */
     private final long relievedBytes;
 
+    /** What stalled connections may always hold together. The data of the others either drains, or becomes stalled too. */
+    private final long toleratedBytes;
+
     private final LongSupplier nanoTicker;
     private final LogLimiter warnings;
 
@@ -56,6 +59,7 @@ public final class SocketMemory {
         this.limitName = limitName;
         this.bytesMax = bytesMax;
         this.relievedBytes = bytesMax - bytesMax / 4;
+        this.toleratedBytes = bytesMax / 4;
         this.nanoTicker = nanoTicker;
         this.warnings = new LogLimiter(Duration.ofMinutes(1), nanoTicker);
     }
@@ -83,12 +87,15 @@ public final class SocketMemory {
         return closures;
     }
 
-    /** Runs a task, which must not block, once there is room again. An owner that uses this must call {@link #review}. */
+    /** Runs a task, which must not block, once there is room again. */
     public synchronized void whenAvailable(Runnable task) {
         denied.add(task);
     }
 
-    /** Closes the connections that have become stalled while the memory is full, and resumes those that wait for it. */
+    /**
+     * Closes the connections that have become stalled while the memory is full, and resumes those that wait for it. The owner
+     * must call this periodically.
+     */
     public void review() {
         List<Runnable> tasks = new ArrayList<>();
         synchronized (this) {
@@ -109,13 +116,21 @@ public final class SocketMemory {
                 .filter(account -> account.bytes > 0)
                 .sorted(Comparator.comparingLong(account -> -account.bytes))
                 .toList();
-        for (var next = largestFirst.iterator(); totalBytes > relievedBytes && next.hasNext(); ) {
-            tasks.add(next.next().evict());
+        var stalledBytes = largestFirst.stream().mapToLong(account -> account.bytes).sum();
+        for (var account : largestFirst) {
+            if (totalBytes <= relievedBytes || stalledBytes <= toleratedBytes) {
+                return;
+            }
+            stalledBytes -= account.bytes;
+            tasks.add(account.evict());
         }
     }
 
-    /** Spares the connection that has just been given data, because it has had no time to read it. */
-    private void closeOldest(Account spared, List<Runnable> tasks) {
+    /** Spares the connection that has had no time to read its new bytes, unless it exceeds the limit without them. */
+    private void closeOldest(Account spared, long newBytes, List<Runnable> tasks) {
+        if (totalBytes / BURST_FACTOR > bytesMax && spared.bytes - newBytes > bytesMax) {
+            tasks.add(spared.evict());
+        }
         while (totalBytes / BURST_FACTOR > bytesMax) {
             var oldest = waiting.stream()
                     .filter(account -> account != spared && account.bytes > 0)
@@ -160,7 +175,7 @@ public final class SocketMemory {
             };
         }
 
-        /** Adds or removes bytes, which may close other connections. */
+        /** Adds or removes bytes, which may close connections. */
         public void add(long change) {
             List<Runnable> tasks = new ArrayList<>();
             synchronized (SocketMemory.this) {
@@ -170,7 +185,7 @@ public final class SocketMemory {
                 }
                 if (change > 0 && totalBytes > bytesMax) {
                     closeStalled(tasks);
-                    closeOldest(this, tasks);
+                    closeOldest(this, change, tasks);
                 } else if (totalBytes <= relievedBytes && !denied.isEmpty()) {
                     resumeDenied(tasks);
                 }

@@ -69,6 +69,33 @@ final class SocketMemoryTest {
         assertThat(events).containsExactly("first", "second", "third");
     }
 
+    @Test
+    void workerIsNotClosedForTheDataOfOthers() {
+        write("worker", 10);
+        nanos += SocketMemory.STALL_MIN.toNanos();
+
+        write("newcomer", 1100);
+        memory.review();
+        assertThat(events).isEmpty();
+
+        nanos += SocketMemory.STALL_MIN.toNanos();
+        write("reading", 900);
+        assertThat(events).containsExactly("newcomer");
+    }
+
+    @Test
+    void connectionThatKeepsGrowingIsClosedInsteadOfTheOthers() {
+        write("other", 10);
+        var pipelining = memory.open(() -> "pipelining", () -> events.add("pipelining"));
+
+        for (var i = 0; i < 100; i++) {
+            var unused = pipelining.addWrite(100);
+        }
+
+        assertThat(events).containsExactly("pipelining");
+        assertThat(memory.bytes()).isEqualTo(10);
+    }
+
     private Runnable write(String client, long bytes) {
         return memory.open(() -> client, () -> events.add(client)).addWrite(bytes);
     }

@@ -212,6 +212,7 @@ public final class Gateway implements AutoCloseable {
         router.awaitingLogin().closeExpired();
         router.idle().closeExpired();
         router.held().closeExpired();
+        router.buffers().review();
         var relay = relayPort;
         if (relay != null) {
             relay.unauthenticated().closeExpired();

@@ -212,7 +212,6 @@ public final class ConvertingCallback implements SessionCallback {
      */
     @Override
     public void disconnect(ServerConsumer consumer, String errorMessage) {
-        CoreCredit.restore(consumer);
         if (!(session instanceof CoreSessionCallback) || !kept.test(consumer)) {
             session.disconnect(consumer, errorMessage);
         }

@@ -51,7 +51,7 @@ public final class CoreCredit implements ReadyListener {
         }
     }
 
-    /** Returns the borrowed credit of a consumer that is being closed, which its successor may inherit. */
+    /** Returns the borrowed credit of a consumer that has been closed, which its successor may inherit. */
     public static void restore(ServerConsumer consumer) {
         if (consumer.getAttachment(ATTACHMENT) instanceof CoreCredit credit) {
             credit.giveBack();

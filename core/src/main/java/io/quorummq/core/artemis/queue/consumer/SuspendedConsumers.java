@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.consumer;
 
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.artemis.message.output.CoreCredit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -270,6 +271,7 @@ public final class SuspendedConsumers
                     queue,
                     e);
         }
+        CoreCredit.restore(consumer);
         synchronized (this) {
             var left = credits == null ? -1 : credits.get();
             if (left != 0) {

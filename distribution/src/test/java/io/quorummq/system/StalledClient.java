@@ -11,6 +11,10 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.credential.Credential;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.apache.qpid.proton.engine.Transport;
+import org.apache.qpid.proton.engine.Receiver;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -49,6 +53,8 @@ final class StalledClient implements AutoCloseable {
     private final String name;
     private final boolean isTopic;
     private final String id = UUID.randomUUID().toString();
+    private @Nullable Transport transport;
+    private @Nullable Receiver receiver;
 
     enum Protocol {
         CORE,
@@ -153,7 +159,7 @@ final class StalledClient implements AutoCloseable {
     }
 
     private void amqp(boolean hasWindow) throws IOException {
-        var transport = Proton.transport();
+        transport = Proton.transport();
         transport.setMaxFrameSize(16 << 10);
         var sasl = transport.sasl();
         sasl.client();
@@ -170,26 +176,46 @@ final class StalledClient implements AutoCloseable {
         var source = new Source();
         source.setAddress(name);
         source.setCapabilities(Symbol.valueOf(isTopic ? "topic" : "queue"));
-        var receiver = session.receiver(id);
+        receiver = session.receiver(id);
         receiver.setSource(source);
         receiver.setTarget(new Target());
         receiver.open();
         receiver.flow(CREDIT);
         while (receiver.getRemoteState() == EndpointState.UNINITIALIZED) {
+            exchangeAmqp(transport, 512);
+        }
+    }
+
+    /** Takes one AMQP message as the session window allows, and returns its encoded size. */
+    long receiveAmqp() throws IOException {
+        var link = Objects.requireNonNull(receiver);
+        var piece = new byte[16 << 10];
+        var bytes = 0L;
+        while (link.current() == null || link.current().isPartial() || link.current().pending() > 0) {
+            if (link.current() != null && link.current().pending() > 0) {
+                bytes += link.recv(piece, 0, piece.length);
+            } else {
+                exchangeAmqp(Objects.requireNonNull(transport), piece.length);
+            }
+        }
+        link.advance();
+        return bytes;
+    }
+
+    private void exchangeAmqp(Transport transport, int inputBytesMax) throws IOException {
             while (transport.pending() > 0) {
                 var output = new byte[transport.pending()];
                 transport.head().get(output);
                 write(output);
                 transport.pop(output.length);
             }
-            var input = new byte[Math.min(512, transport.capacity())];
+            var input = new byte[Math.min(inputBytesMax, transport.capacity())];
             var length = socket.getInputStream().read(input);
             if (length < 0) {
-                throw new EOFException("the broker has closed the connection: " + connection.getRemoteCondition());
+                throw new EOFException("the broker has closed the connection: " + Objects.requireNonNull(receiver).getSession().getConnection().getRemoteCondition());
             }
             transport.tail().put(input, 0, length);
             transport.process();
-        }
     }
 
     /** Writes WireFormatInfo, ConnectionInfo, SessionInfo and ConsumerInfo in the loose encoding of version 12. */

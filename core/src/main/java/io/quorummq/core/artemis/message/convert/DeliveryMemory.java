@@ -116,8 +116,11 @@ public record DeliveryMemory(
 
     /** Counts a chunk of a large message for a core consumer, and pauses the stream if the connection can take no more. */
     void onChunk(ServerConsumer consumer, int bytes, boolean continues) {
-        onQueued(bytes);
-        if (output != null && continues) {
+        if (output == null) {
+            return;
+        }
+        output.onChunk(bytes);
+        if (continues) {
             CoreCredit.pauseUnlessAdmitted(consumer, output);
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.output;
 
+import org.apache.qpid.proton.engine.Link;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -41,7 +42,8 @@ final class AmqpOutput {
 
     /** Returns the bytes that Proton holds. Must be called on the event loop. */
     long measure() {
-        if (proton == null) {
+        if (proton == null || !holdsAny(proton)) {
+            behind = Set.of();
             return 0;
         }
         var sessions = new HashSet<Session>();
@@ -49,7 +51,7 @@ final class AmqpOutput {
         // A session goes on counting the deliveries of its closed links, which will never be sent.
         for (var link = proton.linkHead(ACTIVE, ACTIVE); link != null; link = link.next(ACTIVE, ACTIVE)) {
             if (link instanceof Sender
-                    && (link.getQueued() > 0 || link.current() != null)
+                    && hasUnsent(link)
                     && link.getSession().getRemoteState() != EndpointState.CLOSED
                     && sessions.add(link.getSession())) {
                 bytes += link.getSession().getOutgoingBytes();
@@ -58,5 +60,20 @@ final class AmqpOutput {
         sessions.removeIf(session -> session.getOutgoingBytes() < SESSION_BYTES_MAX);
         behind = sessions;
         return bytes;
+    }
+
+    private static boolean holdsAny(Connection proton) {
+        for (var session = proton.sessionHead(ACTIVE, ACTIVE); session != null; session = session.next(ACTIVE, ACTIVE)) {
+            if (session.getOutgoingBytes() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A delivery that is being streamed counts as queued even while all its frames so far have been sent. */
+    private static boolean hasUnsent(Link link) {
+        var streamed = link.current();
+        return link.getQueued() > (streamed != null && streamed.pending() == 0 ? 1 : 0);
     }
 }

@@ -56,6 +56,7 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
     private final SocketMemory.Account account;
     private final AmqpOutput amqp;
     private final AtomicLong queuedBytes = new AtomicLong();
+    private final AtomicLong progress = new AtomicLong();
     private final AtomicBoolean isCheckDue = new AtomicBoolean();
     private final Set<ReadyListener> denied = ConcurrentHashMap.newKeySet();
 
@@ -150,6 +151,12 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
         }
     }
 
+    /** Counts a piece of a large message that is being streamed. */
+    public void onChunk(long bytes) {
+        progress.incrementAndGet();
+        onQueued(bytes);
+    }
+
     private long addQueued(long change) {
         var queued = queuedBytes.addAndGet(change);
         var steps = queued / STEP_BYTES - (queued - change) / STEP_BYTES;
@@ -175,6 +182,11 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
     /** Returns for how long data has waited without the client reading any. */
     public Duration stalledFor() {
         return account.stalledFor();
+    }
+
+    /** Returns a number that changes while the client is reading a large message, or data that had to wait for it. */
+    public long progress() {
+        return progress.get();
     }
 
     public Channel channel() {
@@ -218,9 +230,11 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
         if (!isCheckDue.get() && !isCheckDue.getAndSet(true)) {
             var covered = queuedBytes.get();
             afterWrites(() -> {
+                // The next check may start as soon as the flag is clear, and must not cover these bytes again.
+                addQueued(-covered);
                 isCheckDue.set(false);
                 measure();
-                if (addQueued(-covered) >= STEP_BYTES) {
+                if (queuedBytes.get() >= STEP_BYTES) {
                     check();
                 }
                 resumeDenied();
@@ -271,7 +285,7 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
                     .writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(drained -> {
                         isDrainAwaited = false;
-                        account.stopWaiting();
+                        onProgress();
                         check();
                     });
         }
@@ -289,7 +303,7 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
 
     private void recordProgress(long newPosition, boolean hasUnsent) {
         if (isWaiting && (newPosition != position || !hasUnsent)) {
-            account.stopWaiting();
+            onProgress();
         }
         position = newPosition;
         isWaiting = hasUnsent;
@@ -304,6 +318,11 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
                 resumeDenied();
             });
         }
+    }
+
+    private void onProgress() {
+        progress.incrementAndGet();
+        account.stopWaiting();
     }
 
     private void resumeDenied() {

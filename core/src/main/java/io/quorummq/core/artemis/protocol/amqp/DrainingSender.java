@@ -8,6 +8,8 @@ import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.RedeliveredReference;
 import io.quorummq.core.thread.BackgroundTasks;
+import java.util.function.Supplier;
+import org.apache.activemq.artemis.protocol.amqp.proton.MessageWriter;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.Message;
@@ -59,6 +61,10 @@ final class DrainingSender extends ProtonServerSenderContext {
     private int fruitlessRounds;
     private volatile boolean isMoreLikely;
     private volatile @Nullable ProtonTransactionImpl transaction;
+    private @Nullable WriterView writerView;
+
+    /** What {@link #getSessionContext} returns to the thread that is creating a writer. */
+    private record WriterView(Thread creator, AMQPSessionContext session) {}
 
     /**
      * Creates the link's handler.
@@ -72,7 +78,7 @@ final class DrainingSender extends ProtonServerSenderContext {
             BiConsumer<ServerConsumer, MessageReference> refusals,
             InputStalls stalls,
             @Nullable SuspendingController controller) {
-        super(connection, sender, session, session.getSessionSPI(), controller);
+        super(connection, sender, session, session.getSessionSPI(), controller == null ? new PacingController(session, sender) : controller);
         this.stalls = stalls;
         this.suspending = controller;
         this.refusals = refusals;
@@ -87,6 +93,24 @@ final class DrainingSender extends ProtonServerSenderContext {
             connection.runNow(shown::release); // Runs after the write, on the same thread.
         }
         return delivered;
+    }
+
+    /** Creates one of Artemis' writers, whose constructors take their connection from {@link #getSessionContext}. */
+    MessageWriter createWriter(PacedConnection paced, Supplier<MessageWriter> constructor) {
+        writerView = new WriterView(
+                Thread.currentThread(),
+                new AMQPSessionContext(sessionSPI, paced, sender.getSession(), protonSession.getServer()));
+        try {
+            return constructor.get();
+        } finally {
+            writerView = null;
+        }
+    }
+
+    @Override
+    public AMQPSessionContext getSessionContext() {
+        var view = writerView;
+        return view != null && view.creator().equals(Thread.currentThread()) ? view.session() : protonSession;
     }
 
     @Override

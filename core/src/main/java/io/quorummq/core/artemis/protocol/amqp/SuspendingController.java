@@ -8,7 +8,6 @@ import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
-import org.apache.activemq.artemis.protocol.amqp.proton.DefaultSenderController;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.utils.RunnableEx;
 import org.apache.qpid.proton.amqp.messaging.Source;
@@ -18,7 +17,7 @@ import org.apache.qpid.proton.engine.Sender;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the consumer of an AMQP link, and deletes its subscription, as {@link BlockingSteps}. */
-final class SuspendingController extends DefaultSenderController {
+final class SuspendingController extends PacingController {
     private final AMQPSessionContext session;
     private final Sender sender;
     private final BlockingSteps steps;
@@ -27,7 +26,7 @@ final class SuspendingController extends DefaultSenderController {
     private @Nullable Exception failure;
 
     SuspendingController(AMQPSessionContext session, Sender sender, BlockingSteps steps, RemoteNames others) {
-        super(session, sender, session.getAMQPConnectionContext().getRemoteContainer());
+        super(session, sender);
         this.session = session;
         this.sender = sender;
         this.steps = steps;

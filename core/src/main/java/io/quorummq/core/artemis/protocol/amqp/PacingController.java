@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import io.quorummq.core.artemis.message.output.ConnectionOutput;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageWriter;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPTunneledCoreLargeMessageWriter;
+import org.apache.activemq.artemis.protocol.amqp.proton.DefaultSenderController;
+import org.apache.activemq.artemis.protocol.amqp.proton.MessageWriter;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
+import org.apache.qpid.proton.engine.Sender;
+
+/** Gives each large message of a {@link DrainingSender} a writer that works with a {@link PacedConnection}. */
+class PacingController extends DefaultSenderController {
+    PacingController(AMQPSessionContext session, Sender sender) {
+        super(session, sender, session.getAMQPConnectionContext().getRemoteContainer());
+    }
+
+    @Override
+    public MessageWriter selectOutgoingMessageWriter(ProtonServerSenderContext link, MessageReference ref) {
+        var usual = super.selectOutgoingMessageWriter(link, ref);
+        var isTunneled = usual instanceof AMQPTunneledCoreLargeMessageWriter;
+        if (!isTunneled && !(usual instanceof AMQPLargeMessageWriter)) {
+            return usual;
+        }
+        var real = link.getSessionContext().getAMQPConnectionContext();
+        var output = ConnectionOutput.of(real.getConnectionCallback().getTransportConnection());
+        if (output == null) {
+            return usual;
+        }
+        var paced = PacedConnection.of(real, output);
+        return ((DrainingSender) link)
+                .createWriter(paced, () -> isTunneled ? tunneledWriter(link, paced) : writer(link, paced));
+    }
+
+    private static MessageWriter writer(ProtonServerSenderContext link, PacedConnection paced) {
+        return new AMQPLargeMessageWriter(link) {
+            @Override
+            public void writeBytes(MessageReference ref) {
+                paced.write(link.getBrokerConsumer(), () -> super.writeBytes(ref));
+            }
+        };
+    }
+
+    private static MessageWriter tunneledWriter(ProtonServerSenderContext link, PacedConnection paced) {
+        return new AMQPTunneledCoreLargeMessageWriter(link) {
+            @Override
+            public void writeBytes(MessageReference ref) {
+                paced.write(link.getBrokerConsumer(), () -> super.writeBytes(ref));
+            }
+        };
+    }
+}

@@ -11,10 +11,6 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.credential.Credential;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.apache.qpid.proton.engine.Transport;
-import org.apache.qpid.proton.engine.Receiver;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -23,6 +19,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.UUID;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -42,6 +39,9 @@ import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.messaging.Target;
 import org.apache.qpid.proton.engine.EndpointState;
+import org.apache.qpid.proton.engine.Receiver;
+import org.apache.qpid.proton.engine.Transport;
+import org.jspecify.annotations.Nullable;
 
 /** A consumer on a bare socket that asks for any number of messages, and then reads only when a test tells it to. */
 final class StalledClient implements AutoCloseable {
@@ -191,7 +191,9 @@ final class StalledClient implements AutoCloseable {
         var link = Objects.requireNonNull(receiver);
         var piece = new byte[16 << 10];
         var bytes = 0L;
-        while (link.current() == null || link.current().isPartial() || link.current().pending() > 0) {
+        while (link.current() == null
+                || link.current().isPartial()
+                || link.current().pending() > 0) {
             if (link.current() != null && link.current().pending() > 0) {
                 bytes += link.recv(piece, 0, piece.length);
             } else {
@@ -203,19 +205,23 @@ final class StalledClient implements AutoCloseable {
     }
 
     private void exchangeAmqp(Transport transport, int inputBytesMax) throws IOException {
-            while (transport.pending() > 0) {
-                var output = new byte[transport.pending()];
-                transport.head().get(output);
-                write(output);
-                transport.pop(output.length);
-            }
-            var input = new byte[Math.min(inputBytesMax, transport.capacity())];
-            var length = socket.getInputStream().read(input);
-            if (length < 0) {
-                throw new EOFException("the broker has closed the connection: " + Objects.requireNonNull(receiver).getSession().getConnection().getRemoteCondition());
-            }
-            transport.tail().put(input, 0, length);
-            transport.process();
+        while (transport.pending() > 0) {
+            var output = new byte[transport.pending()];
+            transport.head().get(output);
+            write(output);
+            transport.pop(output.length);
+        }
+        var input = new byte[Math.min(inputBytesMax, transport.capacity())];
+        var length = socket.getInputStream().read(input);
+        if (length < 0) {
+            throw new EOFException("the broker has closed the connection: "
+                    + Objects.requireNonNull(receiver)
+                            .getSession()
+                            .getConnection()
+                            .getRemoteCondition());
+        }
+        transport.tail().put(input, 0, length);
+        transport.process();
     }
 
     /** Writes WireFormatInfo, ConnectionInfo, SessionInfo and ConsumerInfo in the loose encoding of version 12. */

@@ -28,6 +28,7 @@ import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -133,6 +134,24 @@ final class StalledSubscribersTest {
     }
 
     @Test
+    void largeAmqpMessageIsStreamedAsTheSessionWindowOpens() throws Exception {
+        var bytes = 3_000_000;
+        var client = stall(Protocol.AMQP_WITHOUT_WINDOW, true);
+        try (var amqp = new JmsConnectionFactory("amqp://127.0.0.1:" + node.port(Port.CORE))
+                .createContext(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey())) {
+            var topic = amqp.createTopic(name);
+            var consumer = amqp.createConsumer(topic);
+            amqp.createProducer().send(topic, new byte[bytes]).send(topic, new byte[bytes]);
+            assertThat(consumer.receiveBody(byte[].class, 30_000)).hasSize(bytes);
+            assertThat(consumer.receiveBody(byte[].class, 30_000)).hasSize(bytes);
+        }
+
+        assertThat(usage(ResourceLimit.UNSENT_BYTES).used()).isLessThan(UNSENT_BYTES_MAX / 2);
+        assertThat(client.receiveAmqp()).isGreaterThan(bytes);
+        assertThat(client.receiveAmqp()).isGreaterThan(bytes);
+    }
+
+    @Test
     void encryptedDataIsLimitedToo() throws Exception {
         var queue = session.createQueue(name);
         send(queue, 60, BODY_BYTES);
@@ -173,7 +192,8 @@ final class StalledSubscribersTest {
     @Test
     @LongGroup.Limits
     void onlyANonDurableBacklogClosesItsConnection() throws Exception {
-        var count = BACKLOG_BYTES_MAX / BODY_BYTES + 30;
+        var count = BACKLOG_BYTES_MAX / BODY_BYTES * 2;
+        var closedBefore = backlogClosures();
         send(session.createQueue(name), count, BODY_BYTES);
         var worker = stall(Protocol.STOMP, false);
         var topic = session.createTopic(name + "-news");
@@ -187,8 +207,58 @@ final class StalledSubscribersTest {
 
         await().atMost(TestCluster.PATIENCE)
                 .until(() -> usage(ResourceLimit.CONNECTIONS).used() == 2);
-        assertThat(usage(ResourceLimit.STALLED_BACKLOG_BYTES).rejections()).isEqualTo(Protocol.values().length);
+        assertThat(backlogClosures() - closedBefore).isEqualTo(Protocol.values().length);
         worker.read((long) count * BODY_BYTES);
+    }
+
+    @Test
+    @LongGroup.Limits
+    void subscriberWithoutCreditIsClosedOnlyWithALargeBacklog() throws Exception {
+        var closedBefore = backlogClosures();
+        var factory = new JmsConnectionFactory(
+                TestNode.CREDENTIAL.secretId(),
+                TestNode.CREDENTIAL.secretKey(),
+                "amqp://127.0.0.1:" + node.port(Port.CORE) + "?jms.prefetchPolicy.all=1");
+        try (var busy = factory.createContext();
+                var frozen = factory.createContext()) {
+            var jobs = busy.createConsumer(busy.createTopic(name + "-jobs"));
+            frozen.createConsumer(frozen.createTopic(name));
+
+            send(session.createTopic(name + "-jobs"), 10, BODY_BYTES);
+            send(session.createTopic(name), BACKLOG_BYTES_MAX / BODY_BYTES * 2, BODY_BYTES);
+
+            await().atMost(Duration.ofSeconds(45))
+                    .until(() -> usage(ResourceLimit.CONNECTIONS).used() == 2);
+            assertThat(backlogClosures() - closedBefore).isEqualTo(1);
+            for (var i = 0; i < 10; i++) {
+                assertThat(jobs.receive(30_000)).isNotNull();
+            }
+        }
+    }
+
+    @Test
+    @LongGroup.Limits
+    void workerIsNotClosedForTheBacklogOfAGroupThatMakesProgress() throws Exception {
+        var closedBefore = backlogClosures();
+        stall(Protocol.MQTT, "$share/workers/" + name, true);
+        var working = stall(Protocol.MQTT, "$share/workers/" + name, true);
+        stall(Protocol.MQTT, true);
+
+        send(session.createTopic(name), BACKLOG_BYTES_MAX / BODY_BYTES * 3, BODY_BYTES);
+
+        // Only the subscriber outside the group is closed.
+        await().atMost(TestCluster.PATIENCE)
+                .pollInterval(Duration.ofMillis(500))
+                .during(Duration.ofSeconds(3))
+                .failFast(() -> backlogClosures() - closedBefore > 1)
+                .until(() -> {
+                    working.read(BODY_BYTES);
+                    return backlogClosures() - closedBefore == 1;
+                });
+    }
+
+    private static long backlogClosures() {
+        return usage(ResourceLimit.STALLED_BACKLOG_BYTES).rejections();
     }
 
     private StalledClient stall(Protocol protocol, boolean isTopic) throws IOException {

@@ -116,7 +116,8 @@ public final class SocketMemory {
                 .filter(account -> account.bytes > 0)
                 .sorted(Comparator.comparingLong(account -> -account.bytes))
                 .toList();
-        var stalledBytes = largestFirst.stream().mapToLong(account -> account.bytes).sum();
+        var stalledBytes =
+                largestFirst.stream().mapToLong(account -> account.bytes).sum();
         for (var account : largestFirst) {
             if (totalBytes <= relievedBytes || stalledBytes <= toleratedBytes) {
                 return;

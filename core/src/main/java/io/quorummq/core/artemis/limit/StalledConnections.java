@@ -9,15 +9,13 @@ import io.quorummq.core.memory.SocketMemory;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPlugin;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +30,21 @@ public final class StalledConnections implements ActiveMQServerConnectionPlugin 
             AttributeKey.valueOf(StalledConnections.class, "transient");
 
     private static final Duration MEMORY_INTERVAL = Duration.ofMillis(200);
-    private static final Duration BACKLOG_INTERVAL = Duration.ofSeconds(2);
 
     private final ActiveMQServer server;
     private final RejectionRecorder rejections;
     private final SocketMemory memory;
     private final long backlogBytesMax;
     private final AtomicLong largestBacklogBytes = new AtomicLong();
+    private Map<ConnectionOutput, Sample> samples = Map.of();
 
     /** Stands in for a queue of another shard. */
     public interface RemoteBacklog {
-        CompletableFuture<Long> measureBacklog();
+        CompletableFuture<Backlog> measureBacklog();
     }
+
+    /** The state of a connection at one check. It is closed for what it has left untouched between two checks. */
+    private record Sample(long outputProgress, Map<Queue, CompletableFuture<Backlog>> backlogs) {}
 
     StalledConnections(ActiveMQServer server, ResourceLimits limits, RejectionRecorder rejections) {
         this.server = server;
@@ -55,7 +56,7 @@ public final class StalledConnections implements ActiveMQServerConnectionPlugin 
 
     void start() {
         BackgroundTasks.every(server.getScheduledPool(), MEMORY_INTERVAL, memory::review);
-        BackgroundTasks.every(server.getScheduledPool(), BACKLOG_INTERVAL, this::checkBacklogs);
+        BackgroundTasks.every(server.getScheduledPool(), ConnectionOutput.STALL_MAX, this::checkBacklogs);
     }
 
     @Override
@@ -77,39 +78,51 @@ public final class StalledConnections implements ActiveMQServerConnectionPlugin 
     }
 
     private void checkBacklogs() {
-        var queues = new HashMap<ConnectionOutput, Set<Queue>>();
+        var earlier = samples;
+        var current = new HashMap<ConnectionOutput, Sample>();
         for (var session : server.getSessions()) {
             var output = ConnectionOutput.of(session.getRemotingConnection().getTransportConnection());
-            if (output != null && isStalled(output)) {
-                session.getServerConsumers().stream()
-                        .map(ServerConsumer::getQueue)
-                        .filter(queue -> endsWithItsConsumers(queue, output))
-                        .forEach(queues.computeIfAbsent(output, first -> new HashSet<>())::add);
+            if (output == null) {
+                continue;
+            }
+            for (var consumer : session.getServerConsumers()) {
+                if (!consumer.isBrowseOnly() && endsWithItsConsumers(consumer.getQueue(), output)) {
+                    current.computeIfAbsent(output, first -> new Sample(first.progress(), new HashMap<>()))
+                            .backlogs()
+                            .computeIfAbsent(consumer.getQueue(), StalledConnections::measure);
+                }
             }
         }
+        samples = current;
         largestBacklogBytes.set(0);
-        queues.forEach(this::checkBacklog);
-    }
-
-    private void checkBacklog(ConnectionOutput output, Set<Queue> queues) {
-        var total = CompletableFuture.completedFuture(0L);
-        for (var queue : queues) {
-            var bytes = queue instanceof RemoteBacklog remote
-                    ? remote.measureBacklog().exceptionally(unavailable -> 0L)
-                    : CompletableFuture.completedFuture(queue.getPersistentSize());
-            total = total.thenCombine(bytes, Long::sum);
-        }
-        BackgroundTasks.whenDone(total, (bytes, never) -> {
-            largestBacklogBytes.accumulateAndGet(bytes, Math::max);
-            if (bytes > backlogBytesMax && isStalled(output)) {
-                rejections.recordClosure(ResourceLimit.STALLED_BACKLOG_BYTES, output.clientAddress(), bytes);
-                output.abort();
+        current.forEach((output, sample) -> {
+            var before = earlier.get(output);
+            if (before != null && before.outputProgress() == sample.outputProgress()) {
+                checkBacklog(output, before, sample);
             }
         });
     }
 
-    private static boolean isStalled(ConnectionOutput output) {
-        return output.stalledFor().compareTo(ConnectionOutput.STALL_MAX) >= 0;
+    private static CompletableFuture<Backlog> measure(Queue queue) {
+        return queue instanceof RemoteBacklog remote
+                ? remote.measureBacklog().exceptionally(unavailable -> Backlog.NONE)
+                : CompletableFuture.completedFuture(Backlog.of(queue));
+    }
+
+    private void checkBacklog(ConnectionOutput output, Sample before, Sample now) {
+        var total = CompletableFuture.completedFuture(0L);
+        for (var queue : now.backlogs().entrySet()) {
+            var measured = before.backlogs().get(queue.getKey());
+            var earlier = measured == null ? Backlog.NONE : measured.getNow(Backlog.NONE);
+            total = total.thenCombine(queue.getValue(), (sum, backlog) -> sum + backlog.untouchedSince(earlier));
+        }
+        BackgroundTasks.whenDone(total, (bytes, never) -> {
+            largestBacklogBytes.accumulateAndGet(bytes, Math::max);
+            if (bytes > backlogBytesMax) {
+                rejections.recordClosure(ResourceLimit.STALLED_BACKLOG_BYTES, output.clientAddress(), bytes);
+                output.abort();
+            }
+        });
     }
 
     /** Closing the consumer of any other queue would free nothing. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
+import io.quorummq.core.artemis.limit.Backlog;
 import java.util.List;
 
 /** Answers the questions of other shards that need no session. */
@@ -11,14 +12,14 @@ record OwnerQueries(RemoteContext context) {
             case DESCRIBE_TARGET -> describe(SendTarget.Key.parse(arguments));
             case FIND_CLIENT_ID -> ClientIds.answer(context.server(), arguments);
             case SEND_CHECK_BACKS -> RemoteCheckBacks.answer(context, arguments);
-            case MEASURE_BACKLOG -> List.of(Long.toString(backlogBytes(arguments.get(0))));
+            case MEASURE_BACKLOG -> measureBacklog(arguments.get(0));
             default -> throw new IllegalArgumentException("unexpected operation " + operation);
         };
     }
 
-    private long backlogBytes(String name) {
-        var queue = context.server().locateQueue(name);
-        return queue == null ? 0 : queue.getPersistentSize();
+    private List<String> measureBacklog(String name) {
+        var backlog = Backlog.of(context.server().locateQueue(name));
+        return List.of(Long.toString(backlog.bytes()), Long.toString(backlog.progress()));
     }
 
     private List<String> describe(SendTarget.Key key) throws Exception {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.limit.Backlog;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
@@ -191,16 +192,17 @@ final class ProxyFeed {
         }
     }
 
-    /** Asks the owners for the size of the real queues. */
-    CompletableFuture<Long> measureBacklog() {
-        var total = CompletableFuture.completedFuture(0L);
+    /** Asks the owners for the backlog of the real queues. */
+    CompletableFuture<Backlog> measureBacklog() {
+        var total = CompletableFuture.completedFuture(Backlog.NONE);
         if (context.engine().level().allows(FeatureLevel.BACKLOG_QUERY)) {
             var name =
                     List.of(CompositeAddress.extractQueueName(request.queue()).toString());
             for (var part : attachments.all()) {
                 total = total.thenCombine(
                         part.owner().query(Frame.Operation.MEASURE_BACKLOG, name),
-                        (sum, answer) -> sum + Long.parseLong(answer.get(0)));
+                        (sum, answer) ->
+                                sum.plus(new Backlog(Long.parseLong(answer.get(0)), Long.parseLong(answer.get(1)))));
             }
         }
         return total;

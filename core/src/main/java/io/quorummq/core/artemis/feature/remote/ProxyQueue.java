@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.limit.Backlog;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.StalledConnections;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
@@ -82,7 +83,7 @@ final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBac
     }
 
     @Override
-    public CompletableFuture<Long> measureBacklog() {
+    public CompletableFuture<Backlog> measureBacklog() {
         return CompletableFuture.completedFuture(feed).thenComposeAsync(ProxyFeed::measureBacklog, feed::execute);
     }
 

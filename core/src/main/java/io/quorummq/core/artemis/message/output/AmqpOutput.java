@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.output;
 
-import org.apache.qpid.proton.engine.Link;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -11,6 +10,7 @@ import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContex
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.qpid.proton.engine.Connection;
 import org.apache.qpid.proton.engine.EndpointState;
+import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.Sender;
 import org.apache.qpid.proton.engine.Session;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,9 @@ final class AmqpOutput {
     }
 
     private static boolean holdsAny(Connection proton) {
-        for (var session = proton.sessionHead(ACTIVE, ACTIVE); session != null; session = session.next(ACTIVE, ACTIVE)) {
+        for (var session = proton.sessionHead(ACTIVE, ACTIVE);
+                session != null;
+                session = session.next(ACTIVE, ACTIVE)) {
             if (session.getOutgoingBytes() > 0) {
                 return true;
             }

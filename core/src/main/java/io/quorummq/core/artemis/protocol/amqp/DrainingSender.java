@@ -8,10 +8,9 @@ import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.RedeliveredReference;
 import io.quorummq.core.thread.BackgroundTasks;
-import java.util.function.Supplier;
-import org.apache.activemq.artemis.protocol.amqp.proton.MessageWriter;
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -21,6 +20,7 @@ import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPIllegalS
 import org.apache.activemq.artemis.protocol.amqp.logger.ActiveMQAMQPProtocolMessageBundle;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.MessageWriter;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
 import org.apache.qpid.proton.amqp.messaging.Accepted;
@@ -78,7 +78,12 @@ final class DrainingSender extends ProtonServerSenderContext {
             BiConsumer<ServerConsumer, MessageReference> refusals,
             InputStalls stalls,
             @Nullable SuspendingController controller) {
-        super(connection, sender, session, session.getSessionSPI(), controller == null ? new PacingController(session, sender) : controller);
+        super(
+                connection,
+                sender,
+                session,
+                session.getSessionSPI(),
+                controller == null ? new PacingController(session, sender) : controller);
         this.stalls = stalls;
         this.suspending = controller;
         this.refusals = refusals;

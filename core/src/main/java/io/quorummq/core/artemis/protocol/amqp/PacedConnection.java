@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import io.netty.util.AttributeKey;
+import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.artemis.core.server.ServerConsumer;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.consumer;
 
+import io.quorummq.core.artemis.message.output.CoreCredit;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.TenantName;
-import io.quorummq.core.artemis.message.output.CoreCredit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -280,7 +280,14 @@ final class ArchitectureTest {
                 .that()
                 .doNotBelongToAnyOf(DeadLetters.class)
                 .should()
-                .accessTargetWhere(target(nameMatching("setDeadLetterReason|referenceOriginalMessage")))
+                .accessTargetWhere(target(nameMatching("setDeadLetterReason")))
+                .check(product);
+        // Expired and moved messages also name their origin.
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(DeadLetters|MovedCopies)")
+                .should()
+                .accessTargetWhere(target(nameMatching("referenceOriginalMessage")))
                 .check(product);
     }
 

@@ -49,6 +49,8 @@ final class ErrorTextMatchingTest {
             Map.entry("LeaderBalancer", 1),
             Map.entry("LeaseParams", 1),
             Map.entry("StandbyStatusReport", 1),
+            // The log of another process, which only tests search.
+            Map.entry("NodeProcess", 1),
             // The reason that a dead letter stores.
             Map.entry("Undeliverable", 1));
 

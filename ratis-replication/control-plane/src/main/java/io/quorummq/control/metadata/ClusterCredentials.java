@@ -280,7 +280,7 @@ public final class ClusterCredentials implements Credentials {
 
     private synchronized void translateAgain() {
         apply(stored);
-        updateLocalCopy(book.text());
+        updateLocalCopy();
     }
 
     private void apply(String text) {
@@ -311,7 +311,7 @@ public final class ClusterCredentials implements Credentials {
         files.text(version).ifPresent(text -> {
             try {
                 apply(text);
-                updateLocalCopy(book.text());
+                updateLocalCopy();
             } catch (CredentialException e) {
                 LOG.error(
                         "Failed to load the updated credentials; the previous credentials remain in effect: {}",
@@ -321,7 +321,12 @@ public final class ClusterCredentials implements Credentials {
         });
     }
 
-    private void updateLocalCopy(String text) {
+    private void updateLocalCopy() {
+        // The node can still go back to the first release, which rejects a file with roles.
+        var hasNoRoles = files.text(ClusterFiles.CONFIGURATION)
+                .filter(last -> LastLeaderRecord.of(last).level() < FeatureLevel.ROLES)
+                .isPresent();
+        var text = hasNoRoles ? stored : book.text();
         try {
             if (!copy.read().equals(Optional.of(text))) {
                 copy.write(text);

@@ -189,13 +189,14 @@ abstract class RollingUpgradeContract {
         // A node that is now downgraded cannot read key verifiers, and rejects the logins that it checks itself.
         witness.stopLoad();
 
-        if (former < able) {
+        if (release == ReleaseFixtures.V0_1_0) {
+            assertOldVersionNoLongerStarts(n3);
+            install(cluster.awaitLeader(PATIENCE), today);
+        } else if (former < able) {
             install(n3, old);
             assertThat(levels())
                     .isEqualTo(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", former)));
-            // From release 0.2.0 on, the command only refers to the node's log for the reason.
-            assertThat(transfer(n3).err())
-                    .contains(release == ReleaseFixtures.V0_1_0 ? "too old" : "failed to start serving");
+            assertThat(transfer(n3).err()).contains("failed to start serving");
             install(cluster.awaitLeader(PATIENCE), today);
             assertThat(cluster.awaitLeader(PATIENCE)).isNotEqualTo(n3);
         }
@@ -263,15 +264,34 @@ abstract class RollingUpgradeContract {
         }
     }
 
+    /** The first release cannot read the roles that every user has now. */
+    private void assertOldVersionNoLongerStarts(LocalNode node) throws Exception {
+        disturb("install", () -> {
+            stop(node);
+            start(node, old);
+            assertThat(node.awaitExit(PATIENCE)).isEqualTo(2);
+            assertThat(node.recentOutput()).contains("a credential is two words");
+            start(node, today);
+        });
+    }
+
+    private void stop(LocalNode node) throws Exception {
+        node.terminate();
+        assertThat(node.awaitExit(PATIENCE)).as(node::recentOutput).isZero();
+    }
+
+    private void start(LocalNode node, InstallationDirectory version) throws Exception {
+        name(version, node.home().resolve("bin/quorummq"));
+        skipWarmUp(node, version);
+        node.start();
+    }
+
     /** Stops the node, switches it to another version, and starts it again. */
     private void install(LocalNode node, InstallationDirectory version) throws Exception {
         LOG.info("{} becomes {}", node, version.equals(old) ? "old" : "new");
         disturb("install", () -> {
-            node.terminate();
-            assertThat(node.awaitExit(PATIENCE)).as(node::recentOutput).isZero();
-            name(version, node.home().resolve("bin/quorummq"));
-            skipWarmUp(node, version);
-            node.start();
+            stop(node);
+            start(node, version);
         });
         if (version.equals(today)) {
             upgraded.add(node.label());

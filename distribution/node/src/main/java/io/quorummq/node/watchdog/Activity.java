@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.watchdog;
 
 /** What the engine's threads did between two samples. Each value says more for the engine's health than those before. */

@@ -28,12 +28,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that JMS features beyond plain queues work as they do in Artemis, with both JMS clients. */
 @ParameterizedClass
 @EnumSource(names = {"CORE", "AMQP"})
+@ResourceLock("JmsContractTest") // RemoteModeTest runs this class too, and would replace its engine.
 public class JmsContractTest {
     private static final long PATIENCE = 5000;
     private static final long MOMENT = 150;
@@ -276,6 +278,9 @@ public class JmsContractTest {
             producer.setPriority(priority);
             producer.send(session.createTextMessage("priority " + priority));
         }
+        // On another shard, a confirmed message may still be on its way, and so could not overtake the others.
+        await().ignoreExceptions()
+                .until(() -> engine.server().locateQueue(queue.getQueueName()).getMessageCount() == 5);
 
         assertThat(drain(session.createConsumer(queue)))
                 .containsExactly("priority 9", "priority 9", "priority 4", "priority 0", "priority 0");

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
@@ -47,12 +48,14 @@ final class RemoteModeTest {
             "unreadableRecordsDisableOnlyTheirOwnSessions");
 
     @Test
+    @ResourceLock("JmsContractTest")
     void jmsContractHoldsAcrossShards() {
         RemoteMode.run(JmsContractTest.class, FOR_ONE_SHARD);
     }
 
     @Test
     @Tag("slow")
+    @ResourceLock("WholeBodiesTest")
     void largeBodiesOfAnotherShardAreNotLost() {
         RemoteMode.run(WholeBodiesTest.class, FOR_ONE_SHARD);
     }

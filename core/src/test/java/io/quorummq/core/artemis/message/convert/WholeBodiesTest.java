@@ -23,11 +23,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that no large body is lost if the core client closes its consumer first, as {@code JmsTemplate} does. */
+@ResourceLock("WholeBodiesTest") // RemoteModeTest runs this class too, and would replace its engine.
 public final class WholeBodiesTest {
     private static TestEngine engine;
 
@@ -82,16 +84,19 @@ public final class WholeBodiesTest {
             SmallDisk.of(engine).leave(-DiskLimit.DEFAULT_FREE_BYTES / 2);
             setDiskFull(true);
 
-            receiveAndClose(clients.connection(CORE), Session.AUTO_ACKNOWLEDGE);
+            try {
+                receiveAndClose(clients.connection(CORE), Session.AUTO_ACKNOWLEDGE);
+            } finally {
+                // A dead letter from another shard waits in its outbox until there is room.
+                SmallDisk.of(engine).leave(DiskLimit.DEFAULT_FREE_BYTES);
+                setDiskFull(false);
+            }
 
             try (var session = clients.session(CORE)) {
-                var letter = session.createConsumer(session.createQueue("DLQ")).receive(10_000);
+                var letter = session.createConsumer(session.createQueue("DLQ")).receive(60_000);
                 assertThat(letter).isNotNull();
                 assertThat(Arrays.equals(letter.getBody(byte[].class), body)).isTrue();
             }
-        } finally {
-            SmallDisk.of(engine).leave(DiskLimit.DEFAULT_FREE_BYTES);
-            setDiskFull(false);
         }
     }
 

@@ -144,17 +144,7 @@ record SessionSendRules(
                 if (isHalf) {
                     throw reject(tx, message, JmsHalfMessageHandler.notTakenBy(bare));
                 }
-                applyPolicies(tx, bare, message, false);
-                // The owner applies the rules for producers, but only this shard knows the IDs that it has substituted.
-                admission.requestIds().beforeSend(session, tx, message, bare);
-                session.remote()
-                        .orElseThrow()
-                        .sends()
-                        .reply(
-                                bare,
-                                session.getRoutingTypeFromPrefix(named, routing),
-                                message,
-                                session.commitsEachSend() ? null : tx);
+                replyToOtherShard(tx, bare, session.getRoutingTypeFromPrefix(named, routing), message);
                 return Optional.empty();
             }
             checkDestination(bare, isHalf);
@@ -211,6 +201,14 @@ record SessionSendRules(
                             : new SendRejectedException(halfMessageError.message()));
         }
         return Optional.of(named);
+    }
+
+    private void replyToOtherShard(@Nullable Transaction tx, SimpleString address, RoutingType routing, Message message)
+            throws Exception {
+        applyPolicies(tx, address, message, false);
+        // The owner applies the rules for producers, but only this shard knows the IDs that it has substituted.
+        admission.requestIds().beforeSend(session, tx, message, address);
+        session.remote().orElseThrow().sends().reply(address, routing, message, session.commitsEachSend() ? null : tx);
     }
 
     /** Returns true if the message is to be forwarded, and false for a half message, which its owner has then handled. */

@@ -244,7 +244,8 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
 
     private PageContent content(Page page) {
         return contents.computeIfAbsent(page.getPageId(), id -> {
-            var content = new PageContent(getAddress(), id, page.getFile().cloneFile(), getStorageManager(), memory);
+            var content = new PageContent(
+                    getAddress(), id, page.getFile().cloneFile(), getStorageManager(), memory, () -> isDeleted(id));
             if (!isDeleted(id)) { // Looking for the summary would recreate a deleted directory.
                 summaries.read(id).ifPresent(summary -> content.initializeCount(summary.messages()));
             }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -31,6 +32,7 @@ public final class PageContent {
     private final StorageManager storage;
     private final PagingMemory memory;
     private final PageCache cache;
+    private final BooleanSupplier isRemovedFromStore;
 
     /** The number of messages, or a negative value until the file has been scanned. */
     private volatile int count = -1;
@@ -45,14 +47,26 @@ public final class PageContent {
      */
     private @Nullable Map<Integer, EvictableMessage> cached;
 
+    /**
+     * Creates the content of a page without reading its file.
+     *
+     * @param isRemovedFromStore whether the page is being deleted. A late reader gets a new object, which nobody marks
+     *     as {@link #deleted}.
+     */
     public PageContent(
-            SimpleString address, long id, SequentialFile file, StorageManager storage, PagingMemory memory) {
+            SimpleString address,
+            long id,
+            SequentialFile file,
+            StorageManager storage,
+            PagingMemory memory,
+            BooleanSupplier isRemovedFromStore) {
         this.address = address;
         this.id = id;
         this.file = file;
         this.storage = storage;
         this.memory = memory;
         this.cache = memory.cache();
+        this.isRemovedFromStore = isRemovedFromStore;
     }
 
     /** Sets the number of messages of a full page, so that its file is not scanned. Must be called before any other method. */
@@ -184,7 +198,8 @@ public final class PageContent {
         try (var records = new PageRecordReader(file, offset)) {
             return Optional.of(action.apply(records));
         } catch (Exception e) {
-            if (deleted || !file.exists()) {
+            // Opening a file that has just been deleted creates an empty one.
+            if (deleted || isRemovedFromStore.getAsBoolean() || !file.exists()) {
                 return Optional.empty();
             }
             throw new IllegalStateException("Failed to read page " + id + " of address " + address + ": " + e, e);

@@ -4,12 +4,13 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
+import org.apache.activemq.artemis.utils.RunnableEx;
 
 /**
  * Provides access to the lock under which Artemis reads a queue's pages. The lock must be taken before the queue's
  * monitor.
  */
-final class DepageLock {
+public final class DepageLock {
     private DepageLock() {}
 
     /** Runs an operation while the queue reads no pages. The caller must not hold the monitor. */
@@ -18,9 +19,26 @@ final class DepageLock {
         try {
             operation.run();
         } finally {
-            lockOf(queue).unlock();
-            queue.forceDelivery(); // Artemis does not retry a page read that found the lock taken.
+            unlock(queue);
         }
+    }
+
+    /** Works like {@link #runWithLock} for a thread that must not wait, and returns whether the operation has run. */
+    public static boolean runIfFree(QueueImpl queue, RunnableEx operation) throws Exception {
+        if (!lockOf(queue).tryLock()) {
+            return false;
+        }
+        try {
+            operation.run();
+            return true;
+        } finally {
+            unlock(queue);
+        }
+    }
+
+    private static void unlock(QueueImpl queue) {
+        lockOf(queue).unlock();
+        queue.forceDelivery(); // Artemis does not retry a page read that found the lock taken.
     }
 
     private static ReentrantLock lockOf(QueueImpl queue) {

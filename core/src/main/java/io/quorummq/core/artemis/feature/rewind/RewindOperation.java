@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.rewind;
 
+import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.queue.DepageLock;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -38,16 +42,19 @@ final class RewindOperation {
      */
     private static final int PORTIONS = 3;
 
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+
     private final ActiveMQServer server;
     private final GateQueue queue;
     private final PageRetention retention;
     private final PageSubscriptionImpl cursor;
     private final long since;
-    private final long clearedBelow;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final List<PageChange> changes = new ArrayList<>();
     /** Whether the transaction has anything to store. Messages that were not consumed only have to be read again. */
     private boolean isStored;
+
+    private long clearedBelow;
 
     /**
      * Prepares a rewind of the queue.
@@ -60,26 +67,41 @@ final class RewindOperation {
         this.retention = retention;
         this.cursor = retention.cursor();
         this.since = since;
-        this.clearedBelow = queue.clearedBelow();
     }
 
     /** Runs the rewind and returns a future that completes when it is durable. */
     CompletableFuture<Void> run(String client) {
         queue.beginRewind();
-        afterDeliveryRounds(PORTIONS, () -> {
-            try (var operation = new StorageOperation(server)) {
-                perform();
+        afterDeliveryRounds(PORTIONS, () -> attempt(client));
+        return done;
+    }
+
+    /**
+     * Rewinds, or tries again later if another operation is reading the queue's pages. That can take long, and this
+     * thread also writes the pages for producers.
+     */
+    private void attempt(String client) {
+        var isPostponed = false;
+        try (var operation = new StorageOperation(server)) {
+            if (DepageLock.runIfFree(queue, this::perform)) {
                 // Traced before the first delivery. The event follows the commit in the Raft log, so it is lost if the
                 // commit is lost.
                 queue.trace().rewound(Instant.ofEpochMilli(since), client);
                 operation.whenDurable(() -> done.complete(null), done::completeExceptionally);
-            } catch (Throwable e) {
-                done.completeExceptionally(e);
-            } finally {
+            } else {
+                BackgroundTasks.after(
+                        server.getScheduledPool(),
+                        RETRY_PAUSE,
+                        () -> afterDeliveryRounds(PORTIONS, () -> attempt(client)));
+                isPostponed = true;
+            }
+        } catch (Throwable e) {
+            done.completeExceptionally(e);
+        } finally {
+            if (!isPostponed) {
                 queue.endRewind();
             }
-        });
-        return done;
+        }
     }
 
     /**
@@ -100,6 +122,11 @@ final class RewindOperation {
     }
 
     private void perform() throws Exception {
+        if (queue.isClosed()) {
+            throw CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName());
+        }
+        clearedBelow = queue.clearedBelow();
+        queue.pollArrivals();
         retention.closePage();
         var ready = takeReady();
         var tx = new TransactionImpl(server.getStorageManager());

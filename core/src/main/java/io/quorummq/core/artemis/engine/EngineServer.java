@@ -381,6 +381,17 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         super.destroyQueue(name, client);
     }
 
+    /** Keeps a shared non-durable subscription that has a consumer again. Artemis deletes it some time after the last one has left. */
+    @Override
+    public void destroyQueue(SimpleString name, @Nullable SecurityAuth client, boolean ifUnused) throws Exception {
+        var queue = ifUnused ? null : locateQueue(name);
+        if (queue == null || !queue.getQueueConfiguration().isTransient()) {
+            super.destroyQueue(name, client, ifUnused);
+        } else if (queue.getConsumerCount() == 0) {
+            destroyQueue(name, client, false, true);
+        }
+    }
+
     /** Deletes a queue. Only the automatic deletion asks for a check of the message count. */
     @Override
     public void destroyQueue(
@@ -391,7 +402,9 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
             boolean withAddress,
             boolean ifEmpty)
             throws Exception {
-        RunnableEx deletion = () -> super.destroyQueue(name, client, ifUnused, closesConsumers, withAddress, ifEmpty);
+        // A consumer can arrive after Artemis has found the queue unused.
+        var disconnects = closesConsumers || ifUnused;
+        RunnableEx deletion = () -> super.destroyQueue(name, client, ifUnused, disconnects, withAddress, ifEmpty);
         var queue = ifEmpty ? locateQueue(name) : null;
         if (queue == null) {
             deletion.run();

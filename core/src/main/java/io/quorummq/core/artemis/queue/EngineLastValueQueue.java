@@ -42,6 +42,7 @@ final class EngineLastValueQueue extends LastValueQueue
     private final ActiveMQServer server;
     private final MessageLedger ledger;
     private final SeenMessages seen;
+    private final ConsumerAdmission admission = new ConsumerAdmission(this);
     private final boolean isPausedByEngine;
     private volatile boolean isPausedByOperator;
     private volatile boolean isClosed;
@@ -359,7 +360,7 @@ final class EngineLastValueQueue extends LastValueQueue
     @Override
     public void addConsumer(Consumer consumer) throws Exception {
         FilterCorrector.applyToConsumer(consumer, this);
-        super.addConsumer(consumer);
+        admission.admit(consumer, () -> super.addConsumer(consumer));
         seen.consumerAdded(consumer);
     }
 
@@ -405,5 +406,11 @@ final class EngineLastValueQueue extends LastValueQueue
         isClosed = true;
         ledger.queueDeleted();
         super.deleteQueue(removeConsumers);
+    }
+
+    @Override
+    public void close() throws Exception {
+        admission.close();
+        super.close();
     }
 }

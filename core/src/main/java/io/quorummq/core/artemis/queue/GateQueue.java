@@ -78,6 +78,7 @@ public final class GateQueue extends ScheduledMessagesQueue
     private final Quarantine quarantine;
     private final MessageLedger ledger;
     private final SeenMessages seen;
+    private final ConsumerAdmission admission = new ConsumerAdmission(this);
     private final DepartureHandler departures;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
@@ -237,7 +238,7 @@ public final class GateQueue extends ScheduledMessagesQueue
     @Override
     public void addConsumer(Consumer consumer) throws Exception {
         FilterCorrector.applyToConsumer(consumer, this);
-        super.addConsumer(consumer);
+        admission.admit(consumer, () -> super.addConsumer(consumer));
         seen.consumerAdded(consumer);
         if (groups.isImplicit() && !(consumer instanceof LongPollConsumer)) {
             receiver.groupOrder().watch();
@@ -624,5 +625,11 @@ public final class GateQueue extends ScheduledMessagesQueue
         receiver.close();
         purger.deleteWatermark();
         super.deleteQueue(removeConsumers);
+    }
+
+    @Override
+    public void close() throws Exception {
+        admission.close();
+        super.close();
     }
 }

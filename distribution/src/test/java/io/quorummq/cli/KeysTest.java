@@ -4,6 +4,7 @@ package io.quorummq.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.ClientLogin;
 import io.quorummq.cmqclient.CmqClient;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -85,13 +87,9 @@ final class KeysTest {
         var export = node.home().directory().resolve("export.json");
         shell.out("definitions export --secrets", export.toString());
 
-        try (var files = Files.walk(node.home().directory())) {
-            for (var file : files.filter(Files::isRegularFile).toList()) {
-                assertThat(Files.readString(file, ISO_8859_1).contains(key))
-                        .as("the key in %s", file)
-                        .isFalse();
-            }
-        }
+        // The running node may delete a file during the search.
+        assertThat(await().ignoreExceptions().until(() -> filesWith(key), any -> true))
+                .isEmpty();
         assertThat(logsIn("hidden", key)).isTrue();
         var verifier = shell.out("credential list --keys").replaceAll("(?s).*hidden (\\S+).*", "$1");
         assertThat(verifier).startsWith("SCRAM-SHA-256$4096:");
@@ -158,6 +156,18 @@ final class KeysTest {
             assertThat(wrong.sendMessage("moved", "hello", Duration.ZERO)).isCompletedExceptionally();
         }
         shell.out("credential remove AKIDmoved");
+    }
+
+    private List<Path> filesWith(String text) throws IOException {
+        var found = new ArrayList<Path>();
+        try (var files = Files.walk(node.home().directory())) {
+            for (var file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file, ISO_8859_1).contains(text)) {
+                    found.add(file);
+                }
+            }
+        }
+        return found;
     }
 
     private NodeCommandResult setKey(Way way, String user, String key, boolean overlaps) {

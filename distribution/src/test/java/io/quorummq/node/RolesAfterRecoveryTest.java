@@ -65,7 +65,11 @@ final class RolesAfterRecoveryTest {
         try (var cluster = new ShardedCluster(directory, 2, 1)) {
             addSettings(cluster, "n2");
             cluster.start("n1", "n2");
-            cluster.command("cluster", "transfer", "n1");
+            // A transfer is an election, which the other node can win if this one stalls.
+            await().atMost(PATIENCE).until(() -> {
+                cluster.commandOn("n1", "cluster", "transfer", "n1");
+                return cluster.leaderOf(0).equals("n1");
+            });
 
             EarlierFounding.simulate(cluster.node("n1"), "shop " + SHOP.secretKey() + " roles=shop");
 

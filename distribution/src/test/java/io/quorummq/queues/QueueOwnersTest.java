@@ -188,7 +188,7 @@ final class QueueOwnersTest extends SharedNodeTestBase {
     void ownerConsumesFromItsTemporaryQueueAfterAFailover() throws Exception {
         var requester = user("--send requests");
         var url = "tcp://127.0.0.1:" + shared.node.port(Port.CORE);
-        try (var connection = ClassicClient.at("failover:(" + url + ")?jms.watchTopicAdvisories=false")
+        try (var connection = ClassicClient.at("failover:(" + url + ")?maxReconnectDelay=200&jms.watchTopicAdvisories=false")
                 .createConnection(requester.id, SharedTenantNode.KEY)) {
             connection.start();
             var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
@@ -196,6 +196,8 @@ final class QueueOwnersTest extends SharedNodeTestBase {
             var consumer = session.createConsumer(replies);
 
             shared.node.restartAfter(Duration.ZERO);
+            // This call blocks until the client has reconnected and restored its temporary queue.
+            session.createTemporaryTopic();
             var responder = user("--consume requests").session(Jms.OPENWIRE);
             responder.createProducer(replies).send(responder.createTextMessage("reply"));
 

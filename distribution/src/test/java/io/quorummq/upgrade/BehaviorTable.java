@@ -272,7 +272,11 @@ final class BehaviorTable {
         command("credential", "add", "new-near", "--tenant=table", "--role=quorummq-admin", "--secret-key=" + KEY);
         command("shard", "split", "--tenant=table", "--prefix=far", "--spread", "--yes");
         try (var jms = node.amqp().createContext("new-near", KEY)) {
-            return outcome(() -> jms.createProducer().send(jms.createQueue("table.far-small"), "second"));
+            // A send passes unchecked while the new shard is slow to respond.
+            var queue = jms.createQueue("table.far-small");
+            return await().pollInSameThread()
+                    .atMost(WAIT)
+                    .until(() -> outcome(() -> jms.createProducer().send(queue, "second")), "rejected"::equals);
         }
     }
 

@@ -116,7 +116,10 @@ final class BuiltInRoutingTest {
     private static void sendExpiring(TestEngine engine) throws JMSException {
         try (var clients = new ProtocolTestClients(engine)) {
             clients.send(CORE, "jobs", session -> session.createTextMessage("late"), p -> p.setTimeToLive(1));
-            await().until(() -> clients.isEmpty(CORE, "jobs"));
+            var jobs = engine.gate("jobs");
+            TestEngine.awaitExecutor(jobs);
+            // A consumer may be closed before the broker has tried to deliver the message, and so noticed its expiry.
+            await().until(() -> clients.isEmpty(CORE, "jobs") && jobs.getMessageCount() == 0);
         }
     }
 }

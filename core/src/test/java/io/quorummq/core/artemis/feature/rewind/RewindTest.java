@@ -346,7 +346,7 @@ class RewindTest {
         try (var engine = engine()) {
             engine.create(TestQueueAttributes.rewind(Duration.ofHours(1)));
             var times = send(engine, 1, 4);
-            var held = engine.receive(1).get(0);
+            var held = engine.receive(1, Duration.ofSeconds(15)).get(0);
             assertThat(take(engine, 3)).isEqualTo(range(2, 4));
             rewind(engine, times.get(0));
             now(engine.broker().update(engine.orders(), TestQueueAttributes.rewind(Duration.ZERO)));
@@ -372,7 +372,7 @@ class RewindTest {
             await().until(() -> !pages.isStorePaging());
             now(engine.broker().update(engine.orders(), TestQueueAttributes.rewind(Duration.ofHours(1))));
             var times = send(engine, 1, 4);
-            assertThat(engine.receive(1)).hasSize(1);
+            assertThat(engine.receive(1, Duration.ofSeconds(15))).hasSize(1);
             assertThat(take(engine, 3)).isEqualTo(range(2, 4));
             rewind(engine, times.get(0));
             send(engine, 5, 5);

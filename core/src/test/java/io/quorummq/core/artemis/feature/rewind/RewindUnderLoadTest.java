@@ -59,7 +59,11 @@ final class RewindUnderLoadTest {
                     return received.get() > before || consumer.isDone();
                 });
             }
-            await().atMost(PATIENCE).until(() -> balance(engine).held() <= 0 || consumer.isDone());
+            // The count of held messages can miss one that is on its way to the consumer.
+            await().atMost(PATIENCE).until(() -> {
+                var balance = balance(engine);
+                return (balance.held() <= 0 && received.get() >= balance.entered()) || consumer.isDone();
+            });
             isFinished.set(true);
             consumer.get();
 

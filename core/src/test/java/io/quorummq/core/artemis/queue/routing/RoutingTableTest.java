@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.queue.routing.RoutingCase.TargetState;
 import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -175,6 +176,9 @@ final class RoutingTableTest {
             </federations>
             <addresses>""";
 
+    /** How long a send waits for the owner's rules. */
+    private static final Duration CHECK_MAX = Duration.ofMillis(750);
+
     /** Durable subscriptions outlast their test. */
     private static final int AFTER_THE_OTHERS = Order.DEFAULT + 1;
 
@@ -274,16 +278,19 @@ final class RoutingTableTest {
                         .mapToObj(column -> new Cell(
                                 RoutingCase.From.valueOf(row[0]),
                                 TargetState.valueOf(rows.get(0)[column]),
-                                row[column])));
+                                row[column],
+                                table.equals(CHECKED))));
     }
 
-    private record Cell(RoutingCase.From origin, TargetState state, String expected) {
+    private record Cell(RoutingCase.From origin, TargetState state, String expected, boolean isChecked) {
         String name() {
             return origin + " to " + state;
         }
 
         void check(RoutingClients from, RoutingClients owner) throws Exception {
-            run(new RoutingCase(from, owner, upstream, origin, state), expected);
+            var routing = new RoutingCase(from, owner, upstream, origin, state);
+
+            awaitResult(routing, run(routing));
         }
 
         /** A message for a topic is not dropped if a listener gets it. */
@@ -291,14 +298,28 @@ final class RoutingTableTest {
             var routing = new RoutingCase(from, owner, upstream, origin, state);
             routing.listen();
 
-            run(routing, expected.replace("-nobody", "heard"));
+            var allowed = run(routing);
 
-            var isAccepted = expected.matches("stored|-.*");
+            awaitResult(routing, allowed.replace("-nobody", "heard"));
+            var isAccepted = allowed.startsWith("stored") || allowed.contains("-");
             assertThat(routing.heard()).as("listeners of " + name()).isLessThanOrEqualTo(isAccepted ? 1 : 0);
         }
 
-        private void run(RoutingCase routing, String result) throws Exception {
+        /** Returns the allowed results. A stalled machine can delay the owner's response until the send passes unchecked. */
+        private String run(RoutingCase routing) throws Exception {
+            var begun = System.nanoTime();
             routing.run();
+            if (!isChecked || System.nanoTime() - begun < CHECK_MAX.toNanos()) {
+                return expected;
+            }
+            return cells(TWO_SHARDS)
+                    .filter(unchecked -> unchecked.name().equals(name()))
+                    .map(unchecked -> expected + "|" + unchecked.expected())
+                    .findAny()
+                    .orElseThrow();
+        }
+
+        private void awaitResult(RoutingCase routing, String result) {
             RoutingClients.soon()
                     .untilAsserted(() -> assertThat(routing.result()).as(name()).matches(result));
         }

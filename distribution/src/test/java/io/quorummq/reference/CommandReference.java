@@ -35,11 +35,13 @@ final class CommandReference {
     private static final String COMMON_LINK = "[common arguments](#common-arguments)";
 
     private final List<CommandSpec> commands;
+    private final Map<OptionGroup, List<OptionSpec>> groupOptions;
     /** The common arguments by their labels. */
     private final Map<String, ArgSpec> common = new TreeMap<>();
 
     CommandReference(CommandLine root) {
         commands = descendants(root.getCommandSpec()).toList();
+        groupOptions = GROUPS.stream().collect(Collectors.toMap(group -> group, this::allOptions));
         commands.stream()
                 .flatMap(command -> arguments(command).stream())
                 .collect(Collectors.groupingBy(
@@ -70,7 +72,7 @@ final class CommandReference {
     }
 
     private String render(OptionGroup group) {
-        return "### " + group.title() + "\n\n" + table(allOptions(group));
+        return "### " + group.title() + "\n\n" + table(groupOptions.get(group));
     }
 
     private String render(CommandSpec command) {
@@ -90,7 +92,7 @@ final class CommandReference {
     private List<OptionGroup> groups(CommandSpec command) {
         return GROUPS.stream()
                 .filter(group ->
-                        group.optionsOf(command).size() == allOptions(group).size())
+                        group.optionsOf(command).size() == groupOptions.get(group).size())
                 .toList();
     }
 

@@ -152,24 +152,15 @@ abstract class RollingUpgradeContract {
                             .err())
                     .containsPattern("upgrade all nodes|roles have no effect");
         }
+        if (includesDowngrades()) {
+            rollBackTwoNodes(former, able);
+            install(n1, today);
+        }
         install(n2, today);
         assertUpgradedFollowerRelaysToUpgradedLeader();
-        // Until the last node is upgraded, every node can still be downgraded.
-        if (former < able) {
-            assertThat(status())
-                    .contains(
-                            "held back by n3 (" + former + ")",
-                            "going back: still possible to a version of level " + former);
-        }
-        install(n2, old);
-        install(n1, old);
-        transferLeadershipTo(n1);
-
-        install(n1, today);
-        install(n2, today);
         transferLeadershipTo(n3);
         assertThat(levels().inForce()).isEqualTo(former);
-        check("a new follower of an old leader, after a rollback", n1);
+        check("a new follower of an old leader", n1);
         if (release == ReleaseFixtures.V0_1_0) {
             assertRejectsRequestsUnsupportedByOldLeader();
         }
@@ -189,6 +180,36 @@ abstract class RollingUpgradeContract {
         // A node that is now downgraded cannot read key verifiers, and rejects the logins that it checks itself.
         witness.stopLoad();
 
+        if (includesDowngrades()) {
+            downgradeTooLate(former, able);
+        }
+
+        load.stopSending();
+        load.drain(PATIENCE);
+        history.check().requireValid();
+        assertThat(cluster.command(n1, "cluster", "verify").exitCode()).isZero();
+    }
+
+    /** Returns whether nodes also return to the old release, before and after the feature level rises. */
+    boolean includesDowngrades() {
+        return true;
+    }
+
+    /** Until the last node is upgraded, every node can still be downgraded. */
+    private void rollBackTwoNodes(int former, int able) throws Exception {
+        install(n2, today);
+        if (former < able) {
+            assertThat(status())
+                    .contains(
+                            "held back by n3 (" + former + ")",
+                            "going back: still possible to a version of level " + former);
+        }
+        install(n2, old);
+        install(n1, old);
+        transferLeadershipTo(n1);
+    }
+
+    private void downgradeTooLate(int former, int able) throws Exception {
         if (release == ReleaseFixtures.V0_1_0) {
             assertOldVersionNoLongerStarts(n3);
             install(cluster.awaitLeader(PATIENCE), today);
@@ -202,10 +223,6 @@ abstract class RollingUpgradeContract {
         }
 
         check("an upgraded cluster, after a failover", n1);
-        load.stopSending();
-        load.drain(PATIENCE);
-        history.check().requireValid();
-        assertThat(cluster.command(n1, "cluster", "verify").exitCode()).isZero();
     }
 
     private void check(String description, LocalNode node) throws Exception {

@@ -58,6 +58,7 @@ final class SameBehaviorIT {
     private Path directory;
 
     @Test
+    @LongGroup.Upgrade
     void newCluster() throws Exception {
         // The ports of this recording are used by the fewest other tests.
         var release = ReleaseFixtures.V0_3_0;

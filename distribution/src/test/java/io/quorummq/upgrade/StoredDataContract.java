@@ -57,7 +57,11 @@ abstract class StoredDataContract {
 
     /** Returns the stored clusters of a release. JUnit closes each one before it opens the next. */
     static Stream<StoredCluster> clustersOf(ReleaseFixtures release, Path directory) {
-        return Stream.of("one-node", "three-nodes").map(archive -> {
+        return clustersOf(release, directory, "one-node", "three-nodes");
+    }
+
+    static Stream<StoredCluster> clustersOf(ReleaseFixtures release, Path directory, String... archives) {
+        return Stream.of(archives).map(archive -> {
             try {
                 return StoredCluster.withStoredClock(
                         release, archive, Files.createDirectory(directory.resolve(archive)));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that the instance directories of the release with feature level 3 open with all their data. */
 @ParameterizedClass
 @MethodSource("clusters")
+@LongGroup.Upgrade
 final class StoredLevel3DataTest extends StoredLevel3DataContract {
     @TempDir
     private static Path directory = Path.of("");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ParameterizedClass
 @MethodSource("clusters")
+@LongGroup.Upgrade
 final class StoredLevel5DataTest extends StoredLevel5DataContract {
     @TempDir
     private static Path directory = Path.of("");

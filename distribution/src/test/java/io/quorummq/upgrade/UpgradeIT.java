@@ -6,4 +6,9 @@ final class UpgradeIT extends RollingUpgradeContract {
     UpgradeIT() {
         super(ReleaseFixtures.newest(), new UsersAndWebhooks(false));
     }
+
+    @Override
+    boolean includesDowngrades() {
+        return false;
+    }
 }

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.upgrade;
+
+import io.quorummq.testing.LongGroup;
+
+/** Tests the same upgrade as {@link UpgradeIT}, with downgrades to the newest release. */
+@LongGroup.Upgrade
+final class UpgradeAndDowngradeIT extends RollingUpgradeContract {
+    UpgradeAndDowngradeIT() {
+        super(ReleaseFixtures.newest(), new UsersAndWebhooks(false));
+    }
+}

@@ -18,6 +18,7 @@ import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.node.Node;
 import io.quorummq.queues.TestNode;
 import io.quorummq.system.ReservedPorts;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Tests clients that know only a follower, on three nodes in this process that use TLS between them. */
 @Tag("slow")
 @Isolated("other tests could stall the leader and cause an election")
+@LongGroup.Failover
 final class EveryNodeAcceptsClientsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Credential LOGIN = new Credential("AKIDanyNode", "secretKeyOfAnyNode");

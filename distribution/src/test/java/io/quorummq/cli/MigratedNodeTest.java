@@ -15,10 +15,12 @@ import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
 import java.nio.file.Path;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a migrated node accepts the same users as Artemis did, with the same permissions and encryption. */
+@Tag("slow")
 final class MigratedNodeTest {
     private static final String PROPERTIES = """
             securityRoles."#".readers.browse=true

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** Searches for messages that are confirmed but not delivered as they were sent; see docs/internals/content-testing.md. */
 @LongGroup.Seeds
+@LongGroup.Limits
 final class MessageContentIT {
     private static final Logger LOG = LoggerFactory.getLogger(MessageContentIT.class);
 

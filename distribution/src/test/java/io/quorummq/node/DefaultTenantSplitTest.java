@@ -21,6 +21,7 @@ import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSSecurityException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,6 +68,7 @@ final class DefaultTenantSplitTest {
             $0""";
 
     @Test
+    @LongGroup.Shards
     void defaultTenantMovesTwiceWithEverythingAndSurvivesARestore(@TempDir Path directory) throws Exception {
         var backup = directory.resolve("backup").toString();
         try (var cluster = configured(directory.resolve("split"))) {

@@ -26,6 +26,7 @@ import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how tenants are placed on the three shards of a three-node cluster, and how their requests find them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongGroup.Shards
 final class TenantPlacementIT {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 

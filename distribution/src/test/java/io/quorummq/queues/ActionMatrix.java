@@ -307,6 +307,17 @@ final class ActionMatrix {
                 .toList();
     }
 
+    /** Returns a quarter of the cases, in which the origins take turns for each action and state. */
+    static List<MatrixCase> sample() {
+        return cells().stream()
+                .filter(cell -> (ACTIONS.indexOf(cell.action())
+                                        + cell.state().ordinal()
+                                        + cell.origin().ordinal())
+                                % 4
+                        == 0)
+                .toList();
+    }
+
     /** Omits the actions that such queues reject, and the states in which siblings share nothing. */
     private static boolean appliesToQualified(MatrixCase cell) {
         return switch (cell.action().name()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.Main;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.rest.action.ActionRegistry;
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,13 @@ final class EveryActionOnEveryQueueTest {
     @Test
     @Tag("slow")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void actionsHaveNoUnintendedEffectsInASample() throws Exception {
+        assertThat(new MatrixRunner(ActionMatrix.sample()).runIn(directory)).isEmpty();
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @LongGroup.Clients
     void actionsHaveNoUnintendedEffects() throws Exception {
         assertThat(new MatrixRunner(ActionMatrix.cells()).runIn(directory)).isEmpty();
     }

@@ -188,7 +188,8 @@ final class QueueOwnersTest extends SharedNodeTestBase {
     void ownerConsumesFromItsTemporaryQueueAfterAFailover() throws Exception {
         var requester = user("--send requests");
         var url = "tcp://127.0.0.1:" + shared.node.port(Port.CORE);
-        try (var connection = ClassicClient.at("failover:(" + url + ")?maxReconnectDelay=200&jms.watchTopicAdvisories=false")
+        try (var connection = ClassicClient.at(
+                        "failover:(" + url + ")?maxReconnectDelay=200&jms.watchTopicAdvisories=false")
                 .createConnection(requester.id, SharedTenantNode.KEY)) {
             connection.start();
             var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);

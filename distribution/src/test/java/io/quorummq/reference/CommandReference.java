@@ -91,8 +91,8 @@ final class CommandReference {
 
     private List<OptionGroup> groups(CommandSpec command) {
         return GROUPS.stream()
-                .filter(group ->
-                        group.optionsOf(command).size() == groupOptions.get(group).size())
+                .filter(group -> group.optionsOf(command).size()
+                        == groupOptions.get(group).size())
                 .toList();
     }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.endpoints.ClusterEndpoints;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.NodeCommandResult;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a backup taken under load can be restored as a complete cluster on new nodes. */
+@LongGroup.Recovery
 final class BackupIT {
     private static final int ACKNOWLEDGEMENTS = 300;
     private static final LoadSettings SETTINGS = LoadSettings.of(500, 200).withDelaysTo(10);

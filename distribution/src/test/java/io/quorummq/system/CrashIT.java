@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.ReceivedMessage;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.torture.history.ClientHistory;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests {@code kill -9} of a single node under load over all protocols, while one queue is almost entirely paged and
  * others are not paged at all.
  */
+@LongGroup.Failover
 final class CrashIT {
     private static final int BACKLOG = 2000;
     private static final int DELETES = 200;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.testing.LongGroup;
 import io.quorummq.upgrade.ReleaseFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests creating, configuring, starting and stopping an instance through the launcher script. */
 final class InstanceLifecycleIT {
@@ -124,9 +124,18 @@ final class InstanceLifecycleIT {
         assertThat(outcome.err().lines()).hasSizeLessThanOrEqualTo(2);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void demoSucceedsAndLeavesNoFilesBehind(int nodes) throws Exception {
+    @Test
+    void demoOfOneNodeSucceedsAndLeavesNoFilesBehind() throws Exception {
+        assertDemoSucceeds(1);
+    }
+
+    @Test
+    @LongGroup.Packages
+    void demoOfThreeNodesSucceedsAndLeavesNoFilesBehind() throws Exception {
+        assertDemoSucceeds(3);
+    }
+
+    private void assertDemoSucceeds(int nodes) throws Exception {
         var temporary = Files.createDirectory(directory.resolve("tmp"));
         var launcher = DistributionLauncher.assembled(directory)
                 .with(Map.of("QUORUMMQ_JAVA_OPTS", "-XX:-UsePerfData -Djava.io.tmpdir=" + temporary));

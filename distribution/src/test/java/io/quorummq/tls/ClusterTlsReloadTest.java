@@ -16,6 +16,7 @@ import io.quorummq.config.PortSettings;
 import io.quorummq.node.Node;
 import io.quorummq.queues.TestNode;
 import io.quorummq.system.ReservedPorts;
+import io.quorummq.testing.LongGroup;
 import io.quorummq.tls.TestAuthority.Identity;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Tests that each node of a cluster follows its own key store, and that a broken one does not affect a failover. */
 @Tag("slow")
 @Isolated("needs ports that no other node of this process claims")
+@LongGroup.Failover
 final class ClusterTlsReloadTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String CAUSE = "acceptor 'amqp': cannot load keyStorePath .*: keystore password was incorrect";

@@ -26,6 +26,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that the commands, API calls and configuration keys documented by each earlier release still work. */
 @ParameterizedClass
 @EnumSource(ReleaseFixtures.class)
+@Tag("slow")
 final class DocumentedInterfaceCompatibilityTest {
     /** The defaults of 0.4.0 for these keys rejected input that 0.3.0 accepted. */
     private static final Map<String, String> RAISED_LIMITS =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.cmqclient.ReceivedMessage;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Tests that nodes can be killed and restarted on demand, and that every client URL reaches the current leader. */
 @Tag("slow")
 @Isolated
+@LongGroup.Packages
 final class ClusterTest {
     @RegisterExtension
     final QuorumMqCluster cluster = new QuorumMqCluster()

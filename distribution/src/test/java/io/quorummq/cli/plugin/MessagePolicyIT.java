@@ -13,6 +13,7 @@ import io.quorummq.cli.plugin.Senders.Way;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.system.ExternalClientProgram;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import jakarta.jms.TextMessage;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the policies see each send exactly once, and that a rejection stores nothing, on a node with two shards. */
+@LongGroup.Shards
 final class MessagePolicyIT {
     private static final RecordingPlugin.Log FIRST = RecordingPlugin.log("first");
     private static final RecordingPlugin.Log SECOND = RecordingPlugin.log("second");

@@ -20,6 +20,7 @@ import io.quorummq.localcluster.NodeMetrics;
 import io.quorummq.node.InstanceValidator;
 import io.quorummq.plugin.BrokerEvent;
 import io.quorummq.plugin.BrokerEvent.Type;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Session;
 import java.io.IOException;
@@ -124,6 +125,7 @@ final class PluginsTest {
     }
 
     @Test
+    @LongGroup.Packages
     void badPluginIsNamedAndHarmsOnlyTheSendsThatItChecks() throws Exception {
         try (var cluster = new ShardedCluster(directory, 1, 1)) {
             var log = RecordingPlugin.addTo(cluster.home("n1"), "bad");

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.cli.SpreadTenant;
 import io.quorummq.core.file.FileTrees;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -59,6 +60,7 @@ final class OfflineBackupTest {
     }
 
     @Test
+    @LongGroup.Recovery
     void missingShardIsTakenFromAnOlderBackupOrLeftEmptyOnlyOnRequest() throws Exception {
         var beforeSplit = directory.resolve("before-split").toString();
         var older = directory.resolve("older").toString();

@@ -11,6 +11,7 @@ import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.NodeMetrics;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.DeliveryMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,6 +125,7 @@ final class PointInTimeRestoreTest {
     }
 
     @Test
+    @LongGroup.Recovery
     void nodesRestoredWithThePrintedOptionsWhileTheArchiveGrowsFormACluster() throws Exception {
         var backups = Files.createDirectory(directory.resolve("backup"));
         try (var restored = new ShardedCluster(directory.resolve("new"), 3, 1)) {
@@ -162,6 +164,7 @@ final class PointInTimeRestoreTest {
     }
 
     @Test
+    @LongGroup.Recovery
     void archiveThatCannotBeWrittenRaisesWarningAndCatchesUpLater() throws Exception {
         var backups = Files.createDirectory(directory.resolve("backup"));
         Instant sent;
@@ -194,6 +197,7 @@ final class PointInTimeRestoreTest {
     }
 
     @Test
+    @LongGroup.Recovery
     void restoredClustersReuseNoMessageId() throws Exception {
         var backup = directory.resolve("backup").toString();
         var ids = new ArrayList<String>();

@@ -9,6 +9,7 @@ import io.quorummq.cli.ShardedCluster;
 import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests scheduled backups in a cluster that has more nodes than copies. A node takes part once its directory exists. */
 @Tag("slow")
+@LongGroup.Recovery
 final class ScheduledBackupTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
     private static final Credential ACME = new Credential("AKIDacme", "keyOfTheTestUser");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class DamagedBackupsTest {
     private static final int HISTORIES =
-            Integer.getInteger("quorummq.test.backup.histories", LongGroup.isRunning() ? 60 : 15);
+            Integer.getInteger("quorummq.test.backup.histories", LongGroup.isRunning() ? 60 : 4);
     private static final int DAMAGES = 6;
 
     @TempDir

@@ -26,6 +26,7 @@ import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.StoredBackup;
 import io.quorummq.replication.store.TableHash;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -256,6 +257,7 @@ final class BackupTest {
     }
 
     @Test
+    @LongGroup.Recovery
     void shardOnOtherNodesIsFetchedUnderLoadAndRestored() throws Exception {
         var backup = directory.resolve("backup");
         long acknowledged;
@@ -330,6 +332,7 @@ final class BackupTest {
     }
 
     @Test
+    @LongGroup.Recovery
     void backupFailsWithoutLeavingFilesIfNoReplicaSendsTheLog() throws Exception {
         var backup = directory.resolve("backup");
         try (var first = new Group(directory.resolve("first"), 1);
@@ -354,6 +357,7 @@ final class BackupTest {
     }
 
     @Test
+    @LongGroup.Recovery
     void backupFailsWithoutLeavingFilesIfALocalReplicaIsMovedAway() throws Exception {
         var backup = directory.resolve("backup");
         try (var first = new Group(directory.resolve("first"), 1);

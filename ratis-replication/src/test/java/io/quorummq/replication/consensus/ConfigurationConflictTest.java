@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.consensus.MockPeers.Leader;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts a node whose stored configuration differs from the log entry at the same index. */
 @Tag("slow")
+@LongGroup.Replication
 final class ConfigurationConflictTest {
     @TempDir
     Path directory;

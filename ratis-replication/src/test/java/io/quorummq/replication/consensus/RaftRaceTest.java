@@ -70,6 +70,7 @@ final class RaftRaceTest {
     /** The overall timeout is effectively disabled, because each round has its own time limit. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
+    @LongGroup.Replication
     void nodeObeysRaftRegardlessOfRequestOrder() throws Exception {
         var roundsPerNode = Math.min(ROUNDS_PER_NODE_MAX, (ROUNDS + PARALLEL_NODES - 1) / PARALLEL_NODES);
         var runs = new ExecutorCompletionService<Void>(nodes);

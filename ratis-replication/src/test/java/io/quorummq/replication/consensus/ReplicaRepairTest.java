@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.FileId;
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * participates again.
  */
 @Tag("slow")
+@LongGroup.Replication
 final class ReplicaRepairTest {
     private static final Duration PATIENCE = FileBackedCluster.PATIENCE;
     /** A follower that has not responded for this long gets only one heartbeat per second. */

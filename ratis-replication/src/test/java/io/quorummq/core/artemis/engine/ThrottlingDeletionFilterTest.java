@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.artemis.EngineFixture;
 import io.quorummq.replication.artemis.EngineWithHeldLog;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * in the heap at once.
  */
 @Tag("slow")
+@LongGroup.Replication
 final class ThrottlingDeletionFilterTest {
     private static final int MESSAGES = 2000;
     private static final int BODY_BYTES = 30_000;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.RawProducer;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -310,6 +311,7 @@ class SendOrderTest {
     }
 
     @Test
+    @LongGroup.Limits
     void forciblyClosedSessionDoesNotBlockQueue() throws Exception {
         var queue = createQueue(RoutingType.ANYCAST);
         queue.getPagingStore().startPaging();

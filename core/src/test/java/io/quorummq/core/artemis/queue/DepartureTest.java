@@ -579,7 +579,10 @@ final class DepartureTest {
             if (Thread.holdsLock(queue) || depageLock.isHeldByCurrentThread()) {
                 routedUnderLock.add(new IllegalStateException("routed under a lock"));
             }
-            whileRouting.with(message);
+            // The engine also routes notifications, and retries the expiries of earlier tests.
+            if (List.of(name, targetName()).contains(String.valueOf(message.getAddress()))) {
+                whileRouting.with(message);
+            }
         }
 
         @Override

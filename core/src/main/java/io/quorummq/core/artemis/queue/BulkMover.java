@@ -58,21 +58,7 @@ final class BulkMover {
     /** Returns how many messages have left, and fails if all had to stay. An exception ends it after the last whole batch. */
     int run(Selection selection, Step step) throws Exception {
         var operation = new Operation(selection, step);
-        running.incrementAndGet();
-        try {
-            operation.moveFromMemory();
-            operation.moveFromPages();
-        } finally {
-            try {
-                putBack(
-                        Stream.concat(operation.kept.stream(), operation.taken.stream())
-                                .toList(),
-                        operation.firstUnread);
-            } finally {
-                running.decrementAndGet();
-                queue.forceDelivery();
-            }
-        }
+        execute(operation);
         if (operation.failure != null) {
             var text = "messages stay in queue " + queue.getName() + ", because " + operation.failure.describe();
             if (operation.moved == 0) {
@@ -89,8 +75,25 @@ final class BulkMover {
             throw new IllegalStateException("an inspection moves no message");
         });
         operation.visitor = visitor;
-        operation.moveFromMemory();
-        operation.moveFromPages();
+        execute(operation);
+    }
+
+    private void execute(Operation operation) throws Exception {
+        running.incrementAndGet();
+        try {
+            operation.moveFromMemory();
+            operation.moveFromPages();
+        } finally {
+            try {
+                putBack(
+                        Stream.concat(operation.kept.stream(), operation.taken.stream())
+                                .toList(),
+                        operation.firstUnread);
+            } finally {
+                running.decrementAndGet();
+                queue.forceDelivery();
+            }
+        }
     }
 
     /** Returns messages that count as in delivery to their places. Those of unread pages have none yet. */

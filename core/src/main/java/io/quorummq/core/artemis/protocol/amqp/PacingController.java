@@ -2,7 +2,11 @@
 package io.quorummq.core.artemis.protocol.amqp;
 
 import io.quorummq.core.artemis.message.output.ConnectionOutput;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageWriter;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPTunneledCoreLargeMessageWriter;
@@ -15,6 +19,16 @@ import org.apache.qpid.proton.engine.Sender;
 class PacingController extends DefaultSenderController {
     PacingController(AMQPSessionContext session, Sender sender) {
         super(session, sender, session.getAMQPConnectionContext().getRemoteContainer());
+    }
+
+    /** Rejects only the link if its queue has been deleted since it was found. Artemis would close the connection. */
+    @Override
+    public Consumer init(ProtonServerSenderContext link) throws Exception {
+        try {
+            return super.init(link);
+        } catch (ActiveMQNonExistentQueueException | ActiveMQAddressDoesNotExistException deleted) {
+            throw new ActiveMQAMQPNotFoundException(deleted.getMessage());
+        }
     }
 
     @Override

@@ -13,11 +13,17 @@ import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttributes;
+import jakarta.jms.InvalidDestinationException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.QueueBinding;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
 import org.apache.qpid.protonj2.client.Receiver;
 import org.apache.qpid.protonj2.client.ReceiverOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -53,6 +59,33 @@ public class AmqpRejectionTest {
     @AfterAll
     void close() {
         engine.close();
+    }
+
+    @Test
+    void queueThatIsDeletedDuringAnAttachEndsOnlyThatLink() throws Exception {
+        var deletion = new ActiveMQServerConsumerPlugin() {
+            @Override
+            public void beforeCreateConsumer(
+                    long id, QueueBinding binding, SimpleString filter, boolean browses, boolean supportsLarge)
+                    throws ActiveMQException {
+                if (binding.getUniqueName().toString().equals("vanishing")) {
+                    throw new ActiveMQNonExistentQueueException("queue vanishing does not exist");
+                }
+            }
+        };
+        engine.server().registerBrokerPlugin(deletion);
+        try (var connection = engine.amqp()) {
+            var session = connection.createSession();
+
+            assertThatThrownBy(() -> session.createConsumer(session.createQueue("vanishing")))
+                    .isInstanceOf(InvalidDestinationException.class);
+
+            fill(Protocol.AMQP, "lasting", "still connected");
+            assertThat(session.createConsumer(session.createQueue("lasting")).receive(20_000))
+                    .isNotNull();
+        } finally {
+            engine.server().unRegisterBrokerPlugin(deletion);
+        }
     }
 
     private void fill(Protocol sender, String queue, String... texts) throws Exception {

@@ -18,6 +18,7 @@ import io.quorummq.core.artemis.storage.HeldBody;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.zip.CRC32C;
@@ -151,14 +152,23 @@ public record RejectedSends(ActiveMQServer server, ServerSession session, SendPo
         if (sourceId == 0) {
             return null;
         }
-        // An application can send a message that it has received several times, with different bodies.
+        // An application can send a message that it has received several times, with other contents or ids.
+        var properties = message.getPropertyNames().stream()
+                .filter(name -> !name.toString().startsWith("_")) // Brokers add these, some with the time.
+                .sorted()
+                .map(name -> new Object[] {name, message.getObjectProperty(name)})
+                .toArray();
         try (var body = new CheckedInputStream(StoredBody.openStored(message), new CRC32C())) {
             body.transferTo(OutputStream.nullOutputStream());
             var parts = List.of(
                     String.valueOf(session.getValidatedUser()),
                     destination,
                     sourceId,
+                    String.valueOf(message.getUserID()),
+                    String.valueOf(message.getGroupID()),
+                    String.valueOf(message.getLastValueProperty()),
                     message.getTimestamp(),
+                    Arrays.deepToString(properties),
                     body.getChecksum().getValue());
             return UUID.nameUUIDFromBytes(parts.toString().getBytes(UTF_8));
         }

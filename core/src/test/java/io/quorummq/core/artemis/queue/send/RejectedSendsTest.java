@@ -140,6 +140,27 @@ final class RejectedSendsTest {
     }
 
     @Test
+    void eachForwardedCopyOfAMessageBecomesADeadLetter() throws Exception {
+        try (var connection = connect(WINDOWED, CREDENTIAL)) {
+            connection.start();
+            var session = connection.createSession();
+            var producer = session.createProducer(null);
+            producer.send(session.createQueue("orders"), session.createTextMessage(OVERSIZED));
+            var received = session.createConsumer(session.createQueue("orders")).receive(20_000);
+            producer.setDisableMessageTimestamp(true);
+            producer.setDisableMessageID(true);
+
+            for (var recipient : List.of("first", "second")) {
+                received.clearProperties();
+                received.setStringProperty("recipient", recipient);
+                producer.send(session.createQueue("small"), received, DeliveryMode.NON_PERSISTENT, 4, 0);
+
+                assertDeadLetter(OVERSIZED, "small", "maximum message size");
+            }
+        }
+    }
+
+    @Test
     void bridgedMessageGetsOnlyTheError() throws Exception {
         try (var locator = ActiveMQClient.createServerLocator(WINDOWED.formatted(engine.port()));
                 var factory = locator.createSessionFactory();

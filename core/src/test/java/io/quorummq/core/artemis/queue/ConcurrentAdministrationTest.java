@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +41,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.management.QueueControl;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +60,7 @@ final class ConcurrentAdministrationTest {
 
     private static final String SETTINGS = """
             <max-delivery-attempts>1</max-delivery-attempts>
+            <management-browse-page-size>100000</management-browse-page-size>
             <auto-create-dead-letter-resources>true</auto-create-dead-letter-resources>
             <auto-create-expiry-resources>true</auto-create-expiry-resources>
             </address-setting>
@@ -69,6 +72,12 @@ final class ConcurrentAdministrationTest {
 
     /** The operations that have not yet succeeded often enough on every queue, with the last reason. */
     private final Map<String, String> unfinished = new ConcurrentHashMap<>();
+
+    /** Completes if a connection fails or a thread ends with an error. */
+    private final CompletableFuture<Void> breakdown = new CompletableFuture<>();
+
+    /** Opening and closing a session locks the connection, so senders would wait in line while a purge takes their messages. */
+    private final Map<Thread, Session> sendSessions = new ConcurrentHashMap<>();
 
     private volatile boolean isOver;
     private TestEngine engine;
@@ -92,6 +101,8 @@ final class ConcurrentAdministrationTest {
         server = engine.server();
         core = engine.core();
         amqp = engine.amqp();
+        core.setExceptionListener(breakdown::completeExceptionally);
+        amqp.setExceptionListener(breakdown::completeExceptionally);
         for (var queue : QUEUES) {
             server.createQueue(configuration(queue));
         }
@@ -107,17 +118,21 @@ final class ConcurrentAdministrationTest {
                 var queues = new ArrayList<>(QUEUES);
                 Collections.shuffle(queues, random);
                 unfinished.put(name, "not finished");
-                threads.add(new Thread(() -> repeat(name, operation, queues), name));
+                var thread = new Thread(() -> repeat(name, operation, queues), name);
+                thread.setUncaughtExceptionHandler((ended, error) -> breakdown.completeExceptionally(error));
+                threads.add(thread);
             });
         }
         try {
             threads.forEach(Thread::start);
-            await().atMost(PATIENCE).failFast(DeadlockCheck::verify).until(() -> unfinished, Map::isEmpty);
+            await().atMost(PATIENCE).failFast(this::verifyRunning).until(unfinished::isEmpty);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(unfinished.toString(), e);
         } finally {
             isOver = true;
         }
         await().atMost(PATIENCE)
-                .failFast(DeadlockCheck::verify)
+                .failFast(this::verifyRunning)
                 .until(() -> threads.stream().noneMatch(Thread::isAlive));
 
         // Not in a finally block, because nothing closes after a deadlock.
@@ -126,21 +141,30 @@ final class ConcurrentAdministrationTest {
         engine.close();
     }
 
+    private void verifyRunning() {
+        DeadlockCheck.verify();
+        breakdown.getNow(null);
+    }
+
     /** Goes on after its own rounds, until all operations have finished theirs. */
     private void repeat(String name, Operation operation, List<String> queues) {
-        var successes = 0;
-        while (!isOver) {
-            var queue = queues.get(successes % queues.size());
+        var started = System.nanoTime();
+        for (var turn = 0; !isOver; ) {
+            var queue = queues.get(turn % queues.size());
+            var isFinished = turn >= ROUNDS * queues.size();
+            var outcome = "no effect";
             try {
-                if (operation.run(queue) && ++successes == ROUNDS * queues.size()) {
-                    unfinished.remove(name);
-                }
+                outcome = operation.run(queue) ? "" : outcome;
             } catch (Exception e) {
-                unfinished.replace(name, queue + ": " + e);
+                outcome = e.toString();
             }
-            if (!unfinished.containsKey(name)) {
-                // Leaves messages and processors to the operations that are behind.
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+            turn += outcome.isEmpty() || isFinished ? 1 : 0;
+            if (turn < ROUNDS * queues.size()) {
+                unfinished.put(name, "turn " + turn + " on " + queue + ": " + outcome);
+            } else {
+                unfinished.remove(name);
+                // Leaves ever more messages and processor time to the operations that are behind.
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100) + (System.nanoTime() - started) / 50);
             }
         }
     }
@@ -223,7 +247,9 @@ final class ConcurrentAdministrationTest {
                                         queue,
                                         new QueueManagement.BrowseRequest(MessageSelection.ALL, false, 0, 5, 10))))),
                 entry("list", always(queue -> {
-                    engine.broker().queues().forEach(engine.broker()::counts);
+                    engine.broker().queues().stream()
+                            .filter(listed -> listed.name().value().equals(queue)) // Others are being deleted.
+                            .forEach(engine.broker()::counts);
                     now(management().deadLetters());
                 })),
                 entry("create and delete a queue", always(queue -> {
@@ -335,12 +361,17 @@ final class ConcurrentAdministrationTest {
 
     /** Sends two messages, so that the second one replaces the first in a last-value queue. */
     private void send(String queue, String kind, long timeToLiveMillis) throws JMSException {
-        try (var session = core.createSession()) {
-            var producer = session.createProducer(session.createQueue(queue));
+        if (!sendSessions.containsKey(Thread.currentThread())) {
+            sendSessions.put(Thread.currentThread(), core.createSession());
+        }
+        var session = sendSessions.get(Thread.currentThread());
+        try (var producer = session.createProducer(session.createQueue(queue))) {
             var message = session.createTextMessage("body");
             message.setStringProperty("kind", kind);
             message.setStringProperty("key", kind);
-            producer.send(message, DeliveryMode.NON_PERSISTENT, Message.DEFAULT_PRIORITY, timeToLiveMillis);
+            if (QUEUES.contains(queue)) { // An unconfirmed send to a deleted queue may close the connection.
+                producer.send(message, DeliveryMode.NON_PERSISTENT, Message.DEFAULT_PRIORITY, timeToLiveMillis);
+            }
             producer.send(message, DeliveryMode.PERSISTENT, Message.DEFAULT_PRIORITY, timeToLiveMillis);
         }
     }

@@ -11,8 +11,8 @@ import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.core.io.SequentialFile;
 
 /**
- * Applies the {@link DiskLimit} to each write to the file of a large message, whoever makes it. Artemis' periodic check only
- * sees complete messages, and one body can be larger than the disk.
+ * Applies the {@link DiskLimit} to every write to the file of a large message, both for producers and for the broker's own
+ * copies. Artemis' periodic check only sees complete messages, and one body can be larger than the disk.
  */
 final class BodySpace {
     /** A body stops up to this far above the limit, so that it does not get the sends of other producers rejected. */

@@ -17,6 +17,7 @@ import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ClientSession;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -41,6 +42,13 @@ record SessionQueueRules(
                     .checkName(name == null ? null : session.removePrefix(name), session.getRemotingConnection());
         } catch (LimitExceededException tooLong) {
             throw usage.connection().reportToClient(tooLong);
+        }
+    }
+
+    /** Checks a session's metadata if it is a client ID, which is part of the names of its subscriptions. */
+    void checkClientId(String key, String data) throws ActiveMQException {
+        if (key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY)) {
+            admission.security().checkClientId(session.getUsername(), data, session.getRemotingConnection());
         }
     }
 

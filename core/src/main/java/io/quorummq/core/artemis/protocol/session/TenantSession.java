@@ -130,7 +130,6 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 securityDomain,
                 isLegacyProducer);
         this.admission = admission;
-
         this.usage = usage;
         this.reconnectTokens = admission.reconnectTokensOf(this);
         this.closedConsumers = new ClosedConsumerTracker(server, this, admission.reconnects());
@@ -462,7 +461,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public boolean addUniqueMetaData(String key, String data) throws Exception {
-        checkClientId(key, data);
+        queueRules.checkClientId(key, data);
         var own = names.tenant().addressOf(data);
         return super.addUniqueMetaData(key, own) && shardRules.keepsClientId(key, own);
     }
@@ -473,19 +472,13 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
      */
     @Override
     public void addMetaData(String key, String data) throws Exception {
-        checkClientId(key, data);
+        queueRules.checkClientId(key, data);
         var tenant = names.tenant();
         super.addMetaData(
                 key,
                 key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY)
                         ? tenant.addressOf(tenant.nameOf(data))
                         : data);
-    }
-
-    private void checkClientId(String key, String data) throws ActiveMQException {
-        if (key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY)) {
-            admission.security().checkClientId(getUsername(), data, remotingConnection);
-        }
     }
 
     /** Grants producer credits, with a delay if the Core client is exceeding a rate limit. */

@@ -128,6 +128,9 @@ public interface FeatureLevel {
     /** The level at which a shard asks another for the backlog of a stalled subscriber. */
     int BACKLOG_QUERY = 7;
 
+    /** The level at which a shard tells another that a message is rejected because its body was not read. */
+    int UNREAD_BODIES = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

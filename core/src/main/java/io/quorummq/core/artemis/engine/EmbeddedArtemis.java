@@ -266,7 +266,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server.owners(),
                 server.returning(),
                 new BrowserRules(),
-                new UnreadBodyPlugin(server),
+                new UnreadBodyPlugin(),
                 new ConversionSizeLimit(context.budget()),
                 new DeletedTemporaryQueues(),
                 server.abandonedAddresses(),

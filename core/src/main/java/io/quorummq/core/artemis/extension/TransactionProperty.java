@@ -11,6 +11,7 @@ public enum TransactionProperty {
     XA_TENANT,
     SPLIT_BRANCH,
     HOP_COUNT,
+    HELD_ACKNOWLEDGEMENTS,
     REMOTE_ACKS,
     REMOTE_BRANCHES,
     IS_POSTPONED,

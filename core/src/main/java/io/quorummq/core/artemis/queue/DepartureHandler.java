@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
@@ -160,11 +161,12 @@ final class DepartureHandler {
             cancel(ref, true);
             return false;
         }
+        var reason = HeldAcknowledgement.takeUnread(ref) ? HeldAcknowledgement.UNREAD : "rejected by a consumer";
         var targets = deadLetters.targets();
         for (var target : Stream.of(targets.of(queue), targets.configured(queue))
                 .distinct()
                 .toList()) {
-            if (deadLetters.moveDelivered(queue, ref, target, "rejected by a consumer")) {
+            if (deadLetters.moveDelivered(queue, ref, target, reason)) {
                 return true;
             }
         }

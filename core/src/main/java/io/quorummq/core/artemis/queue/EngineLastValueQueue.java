@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
+import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
@@ -180,6 +181,9 @@ final class EngineLastValueQueue extends LastValueQueue
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
+        if (HeldAcknowledgement.hold(tx, ref, reason, consumer)) {
+            return;
+        }
         ledger.acknowledging(tx, ref, reason, consumer, delivering);
         super.acknowledge(tx, ref, reason, consumer, delivering);
     }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
+import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.balance.BalancedQueue;
@@ -448,6 +449,9 @@ public final class GateQueue extends ScheduledMessagesQueue
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
+        if (HeldAcknowledgement.hold(tx, ref, reason, consumer)) {
+            return;
+        }
         var lease = table.isEmpty() || isNonDestructive() ? Optional.<Lease>empty() : table.lease(ref.getMessageID());
         // A transaction also keeps an ordered group blocked until the deletion is durable.
         if (lease.isPresent() && (ref.isPaged() || groups.isOn()) && tx == null) {

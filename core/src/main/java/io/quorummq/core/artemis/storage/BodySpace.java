@@ -39,8 +39,6 @@ final class BodySpace {
         ARRIVAL,
         /** A copy of a stored message. It may go below the limit, because a move must not wait for the space that it frees. */
         COPY,
-        /** A copy whose original is about to be deleted in any case. It may use all of the free space. */
-        LAST_COPY,
         /** A file with a gap. Artemis' AMQP readers go on with the next frame after a failure. */
         FAILED
     }
@@ -56,8 +54,8 @@ final class BodySpace {
     }
 
     /** Rejects a copy that would not fit, before any of it is written. */
-    void requireForCopy(Use use, long bodyBytes) throws IOException, ActiveMQAddressFullException {
-        require(use, bodyBytes + Math.min(bodyBytes, LOG_BYTES_MAX), bodyBytes);
+    void requireForCopy(long bodyBytes) throws IOException, ActiveMQAddressFullException {
+        require(Use.COPY, bodyBytes + Math.min(bodyBytes, LOG_BYTES_MAX), bodyBytes);
     }
 
     void mark(SequentialFile file, Use use) {
@@ -95,11 +93,7 @@ final class BodySpace {
     private void require(Use use, long extraBytes, long bodyBytes) throws IOException, ActiveMQAddressFullException {
         var disk = storage.disk();
         var required = limit.keptFreeBytes(disk::getTotalSpace);
-        var floor = switch (use) {
-            case LAST_COPY -> 0;
-            case COPY -> required / 4 * 3;
-            default -> required;
-        };
+        var floor = use == Use.COPY ? required / 4 * 3 : required;
         while (true) {
             var known = counted.get();
             var free = disk.getUsableSpace();
@@ -116,10 +110,6 @@ final class BodySpace {
     }
 
     private ActiveMQAddressFullException full(Use use, long free, long floor, long bodyBytes) {
-        if (use == Use.LAST_COPY) {
-            return new ActiveMQAddressFullException("the disk is full: " + free
-                    + " bytes are free, which is too little for the copy of a message of " + bodyBytes + " bytes");
-        }
         var subject = use == Use.COPY ? "the copy of a message of " : "a message of at least ";
         return new ActiveMQAddressFullException("the disk is full: " + free + " bytes are free, and " + subject
                 + bodyBytes + " bytes would leave fewer than " + floor + ", which is "

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.storage;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.RoutedCopy;
-import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.storage.paging.HeldPagedMessages;
 import io.quorummq.core.artemis.storage.paging.LazyMessageList;
 import io.quorummq.core.artemis.storage.paging.PageContent;
@@ -39,7 +38,6 @@ import org.apache.activemq.artemis.core.paging.impl.PageReadWriter;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreFactoryNIO;
 import org.apache.activemq.artemis.core.paging.impl.PagingStoreImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RouteContextList;
 import org.apache.activemq.artemis.core.settings.HierarchicalRepository;
@@ -153,13 +151,6 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
             @Nullable Function<Message, Message> decorator,
             boolean useFlowControl)
             throws Exception {
-        if (message instanceof LargeServerMessage large
-                && manager.isDiskFull()
-                && MessageCopier.isExemptFromDiskLimit(large)) {
-            // Artemis would reject it and delete its body. The journal takes it instead.
-            markCopy(tx, queues);
-            return -1;
-        }
         if (tx != null) {
             PageCounterOrder.updateCountersFirst(tx);
         }

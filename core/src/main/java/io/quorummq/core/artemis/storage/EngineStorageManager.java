@@ -59,7 +59,7 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
     @Override
     public void requireSpaceForCopy(LargeServerMessage original) throws ActiveMQException {
         try {
-            space.requireForCopy(useOfCopy(original), original.getLargeBody().getBodySize());
+            space.requireForCopy(original.getLargeBody().getBodySize());
         } catch (IOException e) {
             throw new ActiveMQIOErrorException("failed to measure the free disk space: " + e.getMessage(), e);
         }
@@ -68,15 +68,7 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
     @Override
     public void beginCopy(LargeServerMessage original, LargeServerMessage copy) throws ActiveMQException {
         requireSpaceForCopy(original);
-        var use = useOfCopy(original);
-        space.mark(copy.getAppendFile(), use);
-        if (use == BodySpace.Use.LAST_COPY) {
-            MessageCopier.exemptFromDiskLimit(copy.toMessage()); // It has yet to be stored, and may be copied again.
-        }
-    }
-
-    private static BodySpace.Use useOfCopy(LargeServerMessage original) {
-        return MessageCopier.isExemptFromDiskLimit(original) ? BodySpace.Use.LAST_COPY : BodySpace.Use.COPY;
+        space.mark(copy.getAppendFile(), BodySpace.Use.COPY);
     }
 
     @Override

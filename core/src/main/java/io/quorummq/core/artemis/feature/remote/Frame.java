@@ -42,6 +42,8 @@ sealed interface Frame {
         /** It returns to its queue, because an OpenWire client has taken it for a duplicate. */
         DUPLICATE,
         REJECTED,
+        /** Like {@link #REJECTED}, because a core client has acknowledged it without reading its body. */
+        UNREAD,
         EXPIRED,
         UNCONVERTIBLE
     }

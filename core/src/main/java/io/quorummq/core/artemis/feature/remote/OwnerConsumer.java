@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
+import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
@@ -249,20 +250,22 @@ final class OwnerConsumer {
             });
         }
         var queue = real.getQueue();
+        var outcome = release.outcome();
         for (var ref : refs) {
-            switch (release.outcome()) {
+            switch (outcome) {
                 case REJECTED -> queue.sendToDeadLetterAddress(null, ref);
+                case UNREAD -> {
+                    HeldAcknowledgement.markUnread(ref);
+                    queue.sendToDeadLetterAddress(null, ref);
+                }
                 case EXPIRED -> queue.expire(ref, isDetached ? null : real, true);
                 case DUPLICATE -> OpenWireDuplicateBypass.requireNewId(ref);
                 case REDELIVER_UNREPORTED -> DeliveryAttemptTracker.markUnreported(ref);
                 default -> {}
             }
         }
-        if (release.outcome() != Frame.Outcome.REJECTED && release.outcome() != Frame.Outcome.EXPIRED) {
-            cancel(
-                    refs,
-                    release.outcome() != Frame.Outcome.REDELIVER
-                            && release.outcome() != Frame.Outcome.REDELIVER_UNREPORTED);
+        if (outcome != Frame.Outcome.REJECTED && outcome != Frame.Outcome.UNREAD && outcome != Frame.Outcome.EXPIRED) {
+            cancel(refs, outcome != Frame.Outcome.REDELIVER && outcome != Frame.Outcome.REDELIVER_UNREPORTED);
         }
     }
 

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.limit.Backlog;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.StalledConnections;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -116,9 +117,12 @@ final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBac
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
+        if (!feed.attachments().isNonDestructive() && HeldAcknowledgement.hold(tx, ref, reason, consumer)) {
+            return;
+        }
         var proxy = (ProxyReference) ref;
         if (tx == null) {
-            // The message is acknowledged before it is delivered, so nobody waits for the outcome.
+            // The message is acknowledged before its delivery or after its stream, so no client waits for the outcome.
             var unused = proxy.source().owner().call(call -> new Frame.Acknowledge(call, 0, true, List.of(proxy.id())));
             feed.onAcknowledged(proxy);
             return;
@@ -166,6 +170,10 @@ final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBac
 
     @Override
     public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) {
+        if (HeldAcknowledgement.takeUnread(ref) && context.engine().level().allows(FeatureLevel.UNREAD_BODIES)) {
+            release(ref, Frame.Outcome.UNREAD);
+            return true;
+        }
         var isDuplicate = OpenWireDuplicateBypass.takeRejection(ref);
         if (isDuplicate) {
             ref.decrementDeliveryCount(); // The application has not seen this delivery.

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.message.OpenWire;
-import io.quorummq.core.artemis.queue.consumer.UnreadBodyPlugin;
+import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,7 +27,6 @@ public final class RemoteConsumer extends ServerConsumerImpl {
 
     private final ProxyFeed feed;
     private final ServerSession session;
-    private final UnreadBodyPlugin unreadBodies;
     private final Object startLock = new Object();
     private final AtomicLong deliveries = new AtomicLong();
     private volatile boolean isStarted;
@@ -66,7 +65,6 @@ public final class RemoteConsumer extends ServerConsumerImpl {
                 request.credits(),
                 server);
         this.feed = queue.feed();
-        this.unreadBodies = new UnreadBodyPlugin(server);
         this.session = state.session();
         this.isStarted = state.isStarted() || request.isBrowser();
         if (request.isBrowser()) {
@@ -187,8 +185,8 @@ public final class RemoteConsumer extends ServerConsumerImpl {
         if (isClosed()) {
             return;
         }
-        // The superclass calls the plugins only after the stream of a large message has been ended here.
-        unreadBodies.beforeCloseConsumer(this, failed);
+        // The superclass calls the plugins only when the real consumer, and with it a temporary queue, may be gone.
+        HeldAcknowledgement.onDiscard(this);
         setStarted(false);
         // The superclass would release them only after the session's earlier writes, when the real consumer is gone.
         feed.release(cancelRefs(failed, false, null).stream()

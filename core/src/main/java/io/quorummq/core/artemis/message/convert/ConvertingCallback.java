@@ -138,8 +138,12 @@ public final class ConvertingCallback implements SessionCallback {
     @Override
     public int sendLargeMessageContinuation(
             ServerConsumer consumer, byte[] body, boolean continues, boolean requiresResponse) {
-        return onChunk(
+        var charged = onChunk(
                 consumer, session.sendLargeMessageContinuation(consumer, body, continues, requiresResponse), continues);
+        if (!continues) {
+            HeldAcknowledgement.onLastChunk(consumer);
+        }
+        return charged;
     }
 
     private int onChunk(ServerConsumer consumer, int size, boolean continues) {

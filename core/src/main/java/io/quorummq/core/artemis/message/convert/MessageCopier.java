@@ -33,15 +33,6 @@ public final class MessageCopier {
 
     private MessageCopier() {}
 
-    /** Lets the copies of an acknowledged message use all of the free disk space, because it would be lost without one. */
-    public static void exemptFromDiskLimit(Message acknowledged) {
-        acknowledged.setUserContext(Space.class, true);
-    }
-
-    public static boolean isExemptFromDiskLimit(LargeServerMessage original) {
-        return original.toMessage().getUserContext(Space.class) != null;
-    }
-
     /** Throws if the disk has no room for a copy. {@code Message.copy} would only return null, without the reason. */
     public static void requireSpace(Message original) throws ActiveMQException {
         if (original instanceof LargeServerMessage large && large.getStorageManager() instanceof Space space) {

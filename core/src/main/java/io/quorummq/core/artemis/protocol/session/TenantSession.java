@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.limit.OpenTransaction;
 import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.limit.TextLimits;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
+import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.artemis.message.output.CoreCredit;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
@@ -629,6 +630,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
         var branch = resources.peek(xid);
         XaErrors.checkPhase(branch, onePhase);
+        HeldAcknowledgement.addTo(branch);
         resources.completeIfMixed(xid, true, remotingConnection);
         XaErrors.reportRollback(branch, () -> super.xaCommit(xid, onePhase));
     }
@@ -637,12 +639,14 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     public synchronized void xaRollback(Xid xid) throws Exception {
         XaErrors.checkNotSuspended(resources.peek(xid));
         resources.completeIfMixed(xid, false, remotingConnection);
+        consumers.values().forEach(HeldAcknowledgement::onDiscard);
         super.xaRollback(xid);
     }
 
     @Override
     public synchronized void xaPrepare(Xid xid) throws Exception {
         var branch = resources.getTransaction(xid);
+        HeldAcknowledgement.addTo(branch);
         var isDeferred = branch != null
                 && !branch.equals(tx)
                 && branch.getState() == Transaction.State.ACTIVE
@@ -654,12 +658,19 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public synchronized void commit() throws Exception {
+        HeldAcknowledgement.addTo(tx);
         var failure = TransactionLimiter.failureOf(tx);
         try {
             super.commit();
         } finally {
             failure.ifPresent(usage.connection()::reportToClient);
         }
+    }
+
+    @Override
+    public void rollback(boolean considerLastMessageAsDelivered) throws Exception {
+        consumers.values().forEach(HeldAcknowledgement::onDiscard);
+        super.rollback(considerLastMessageAsDelivered);
     }
 
     /**

@@ -1,23 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
-import static io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol.CORE;
+import static io.quorummq.core.artemis.engine.TestEngine.CREDENTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorummq.core.artemis.engine.ProtocolTestClients;
 import io.quorummq.core.artemis.engine.SmallDisk;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.storage.DiskLimit;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
-import org.apache.activemq.artemis.core.paging.impl.PagingManagerImpl;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.artemis.api.jms.ActiveMQJMSConstants;
+import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that no large body is lost if the core client closes its consumer first, as {@code JmsTemplate} does. */
 @ResourceLock("WholeBodiesTest") // RemoteModeTest runs this class too, and would replace its engine.
 public final class WholeBodiesTest {
+    private static final int STREAMED_BYTES = WholeBodies.BYTES_MAX + 1;
+
     private static TestEngine engine;
 
     @BeforeAll
@@ -61,50 +66,110 @@ public final class WholeBodiesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.SESSION_TRANSACTED})
+    @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.SESSION_TRANSACTED, ActiveMQJMSConstants.PRE_ACKNOWLEDGE})
     void largerBodyThatWasNotReadBecomesADeadLetter(int mode) throws Exception {
-        try (var clients = new ProtocolTestClients(engine)) {
-            var body = send(clients.connection(CORE), WholeBodies.BYTES_MAX + 1);
+        try (var connection = engine.core()) {
+            var body = send(connection, STREAMED_BYTES);
 
-            receiveAndClose(clients.connection(CORE), mode);
+            receiveAndClose(connection, mode);
 
-            try (var session = clients.session(CORE)) {
-                var letter = session.createConsumer(session.createQueue("DLQ")).receive(20_000);
-                assertThat(letter.getStringProperty("_AMQ_DEAD_LETTER_REASON")).contains("before it had read the body");
-                assertThat(Arrays.equals(letter.getBody(byte[].class), body)).isTrue();
-            }
+            assertDeadLetter(connection, body);
         }
     }
 
     @Test
-    void bodyThatWasNotReadIsKeptBelowTheDiskLimit() throws Exception {
-        assumeTrue(TestEngine.usesLocalStorage());
-        try (var clients = new ProtocolTestClients(engine)) {
-            var body = send(clients.connection(CORE), WholeBodies.BYTES_MAX + 1);
-            SmallDisk.of(engine).leave(-DiskLimit.DEFAULT_FREE_BYTES / 2);
-            setDiskFull(true);
+    void rollbackThatEndsTheStreamOfACommittedMessageLeavesADeadLetter() throws Exception {
+        try (var connection = engine.core()) {
+            var body = send(connection, STREAMED_BYTES);
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            assertThat(receive(session, "files")).isNotNull();
+            session.commit();
 
-            try {
-                receiveAndClose(clients.connection(CORE), Session.AUTO_ACKNOWLEDGE);
-            } finally {
-                // A dead letter from another shard waits in its outbox until there is room.
-                SmallDisk.of(engine).leave(DiskLimit.DEFAULT_FREE_BYTES);
-                setDiskFull(false);
-            }
+            session.rollback();
 
-            try (var session = clients.session(CORE)) {
-                var letter = session.createConsumer(session.createQueue("DLQ")).receive(60_000);
-                assertThat(letter).isNotNull();
-                assertThat(Arrays.equals(letter.getBody(byte[].class), body)).isTrue();
-            }
+            assertDeadLetter(connection, body);
         }
     }
 
-    /** Does what the periodic check of the disk would. */
-    private static void setDiskFull(boolean isFull) throws ReflectiveOperationException {
-        var setter = PagingManagerImpl.class.getDeclaredMethod("setDiskFull", boolean.class);
-        setter.setAccessible(true);
-        setter.invoke(engine.server().getPagingManager(), isFull);
+    @Test
+    void bodyThatWasNotReadStaysInItsQueueIfTheDiskIsFull() throws Exception {
+        assumeTrue(TestEngine.usesLocalStorage());
+        try (var connection = engine.core()) {
+            var body = send(connection, STREAMED_BYTES);
+            var disk = SmallDisk.of(engine);
+            disk.leave(-DiskLimit.DEFAULT_FREE_BYTES);
+
+            try {
+                receiveAndClose(connection, Session.AUTO_ACKNOWLEDGE);
+            } finally {
+                disk.leave(DiskLimit.DEFAULT_FREE_BYTES);
+            }
+
+            assertBody(receive(connection.createSession(), "files"), body);
+        }
+    }
+
+    @Test
+    void acknowledgementTakesEffectOnlyWhenTheBodyHasBeenSent() throws Exception {
+        try (var connection = engine.core()) {
+            var body = send(connection, STREAMED_BYTES);
+            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var message = receive(session, "files");
+            var queue = engine.gate("files");
+            var acknowledged = queue.getMessagesAcknowledged();
+
+            message.acknowledge();
+
+            // A new leader would therefore still have the message.
+            assertThat(queue.getMessagesAcknowledged()).isEqualTo(acknowledged);
+            assertThat(queue.getMessageCount()).isOne();
+            assertBody(message, body);
+            await().until(() -> queue.getMessagesAcknowledged() == acknowledged + 1);
+        }
+    }
+
+    @Test
+    void earlyAcknowledgementIsPartOfItsTransaction() throws Exception {
+        var factory = new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + engine.port() + "?transactionBatchSize=0");
+        try (var producer = engine.core();
+                var connection = factory.createXAConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey())) {
+            connection.start();
+            var body = send(producer, STREAMED_BYTES);
+            var session = connection.createXASession();
+            var branches = session.getXAResource();
+            var rolledBack = new XidImpl(new byte[] {1}, 1, new byte[] {1});
+            branches.start(rolledBack, XAResource.TMNOFLAGS);
+            try (var consumer = session.createConsumer(session.createQueue("files"))) {
+                assertThat(consumer.receive(60_000)).isNotNull();
+            }
+            branches.end(rolledBack, XAResource.TMSUCCESS);
+            branches.rollback(rolledBack);
+            var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
+            branches.start(xid, XAResource.TMNOFLAGS);
+            assertBody(receive(session, "files"), body);
+            branches.end(xid, XAResource.TMSUCCESS);
+            var attempts = engine.gate("files").getAcknowledgeAttempts();
+
+            branches.prepare(xid);
+
+            assertThat(engine.gate("files").getAcknowledgeAttempts()).isEqualTo(attempts + 1);
+            branches.commit(xid, false);
+        }
+    }
+
+    private static void assertDeadLetter(Connection connection, byte[] body) throws JMSException {
+        var letter = receive(connection.createSession(), "DLQ");
+        assertBody(letter, body);
+        assertThat(letter.getStringProperty("_AMQ_DEAD_LETTER_REASON")).contains("before it had read the body");
+    }
+
+    private static void assertBody(Message message, byte[] body) throws JMSException {
+        assertThat(message).isNotNull();
+        assertThat(Arrays.equals(message.getBody(byte[].class), body)).isTrue();
+    }
+
+    private static Message receive(Session session, String queue) throws JMSException {
+        return session.createConsumer(session.createQueue(queue)).receive(60_000);
     }
 
     private static byte[] send(Connection connection, int bytes) throws JMSException {

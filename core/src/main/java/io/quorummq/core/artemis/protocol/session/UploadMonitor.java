@@ -142,6 +142,11 @@ public final class UploadMonitor implements Uploads, Interceptor {
         }
 
         @Override
+        public void checkPermission() throws Exception {
+            rules.checkPermission(session, destination.get());
+        }
+
+        @Override
         public void checkSize() throws Exception {
             rules.checkSize(session, destination.get(), message.toMessage());
         }

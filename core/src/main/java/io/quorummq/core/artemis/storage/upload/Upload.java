@@ -35,6 +35,9 @@ public final class Upload {
 
     /** Applies the limits of the destination. */
     public interface Listener {
+        /** Throws if the producer may not send to the destination. Runs after the first chunk. */
+        void checkPermission() throws Exception;
+
         /** Throws if what has arrived is already too large. Runs on the thread of the producer's session. */
         void checkSize() throws Exception;
 
@@ -69,7 +72,14 @@ public final class Upload {
     /** Writes a chunk, or discards it after a rejection. Throws only if the storage fails, which also rejects the upload. */
     public void append(int bytes, Chunk chunk) throws Exception {
         try {
-            if (write(bytes, chunk) && receivedBytes - checkedBytes > CHECK_BYTES) {
+            var isFirst = receivedBytes == 0;
+            if (!write(bytes, chunk)) {
+                return;
+            }
+            if (isFirst) {
+                listener.checkPermission();
+            }
+            if (receivedBytes - checkedBytes > CHECK_BYTES) {
                 checkedBytes = receivedBytes;
                 listener.checkSize();
             }

@@ -13,6 +13,7 @@ import io.quorummq.core.artemis.engine.AmqpClient;
 import io.quorummq.core.artemis.engine.SmallDisk;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
@@ -141,6 +142,38 @@ final class UploadLimitsTest {
             assertThatThrownBy(() -> send(connection.createSession(), "limited", BODY.length))
                     .hasMessageContaining(TOO_LARGE)
                     .hasMessageContaining("the rest of the message was not stored");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CORE, AMQP})
+    void uploadWithoutPermissionStopsAtItsFirstChunk(String url) throws Exception {
+        var reader = new Credential("AKIDreader", "keyOfTheTestUser").withRoles(List.of("quorummq-consume:open"));
+        engine.credentials().put(reader.secretId(), reader);
+        try (var connection = connect(url, engine, reader)) {
+            var session = connection.createSession();
+            var anonymous = session.createProducer(null); // An AMQP link with an address is checked when it opens.
+
+            assertThatThrownBy(() -> anonymous.send(session.createQueue("open"), message(session, 3 * MB)))
+                    .hasMessageContaining("permission='SEND'");
+
+            assertThat(disk.peakBytes()).isLessThan(MB);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CORE, AMQP})
+    void largeHalfMessageStopsWhileItArrives(String url) throws Exception {
+        try (var connection = connect(url)) {
+            var session = connection.createSession();
+            var message = message(session, BODY.length);
+            message.setStringProperty("CMQ_TRANSACTION", "prepare");
+
+            assertThatThrownBy(() ->
+                            session.createProducer(session.createQueue("open")).send(message))
+                    .hasMessageContaining("not for a large (streamed) message");
+
+            assertThat(disk.peakBytes()).isLessThan(5 * MB);
         }
     }
 
@@ -412,9 +445,13 @@ final class UploadLimitsTest {
     }
 
     private static Connection connect(String url, TestEngine to) throws JMSException {
+        return connect(url, to, CREDENTIAL);
+    }
+
+    private static Connection connect(String url, TestEngine to, Credential user) throws JMSException {
         var full = url.formatted(to.port());
         var factory = url.startsWith("amqp") ? new JmsConnectionFactory(full) : new ActiveMQConnectionFactory(full);
-        return factory.createConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey());
+        return factory.createConnection(user.secretId(), user.secretKey());
     }
 
     private static BytesMessage message(Session session, int bytes) throws JMSException {

@@ -16,6 +16,7 @@ final class JournalExecutorFactory implements ExecutorFactory {
 
     private final ExecutorFactory engine;
     private final ArtemisExecutor appends = new OrderedExecutor(Runnable::run);
+    private final ArtemisExecutor compactions;
     private int asked;
 
     /**
@@ -25,12 +26,21 @@ final class JournalExecutorFactory implements ExecutorFactory {
      */
     JournalExecutorFactory(ExecutorFactory engine) {
         this.engine = engine;
+        compactions = engine.getExecutor();
     }
 
     @Override
     public synchronized ArtemisExecutor getExecutor() {
         asked++;
-        return asked % ASKED_FOR == 0 ? appends : engine.getExecutor();
+        return switch (asked % ASKED_FOR) {
+            case 1 -> engine.getExecutor();
+            case 2 -> compactions;
+            default -> appends;
+        };
+    }
+
+    ArtemisExecutor compactions() {
+        return compactions;
     }
 
     ArtemisExecutor appends() {

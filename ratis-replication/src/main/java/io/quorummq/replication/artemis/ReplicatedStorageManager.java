@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
+import io.quorummq.core.artemis.storage.DiskLimit;
 import io.quorummq.core.artemis.storage.SettingsCheckingStorageManager;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.memory.MemoryBudget.Share;
@@ -98,22 +99,7 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
         journalFF = new ReplicatedFileFactory(errors, MESSAGES, names, WritePolicy.ESSENTIAL);
         var executors = new JournalExecutorFactory(ioExecutorFactory);
         appends = executors.appends();
-        messageJournal =
-                new JournalImpl(
-                        executors,
-                        config.getJournalFileSize(),
-                        config.getJournalMinFiles(),
-                        config.getJournalPoolFiles(),
-                        config.getJournalCompactMinFiles(),
-                        config.getJournalCompactPercentage(),
-                        config.getJournalFileOpenTimeout(),
-                        journalFF,
-                        "activemq-data",
-                        "amq",
-                        journalFF.getMaxIO(),
-                        0,
-                        errors,
-                        config.getJournalMaxAtticFiles()) {
+        messageJournal = new DiskAwareJournal(executors, config, journalFF, errors, this::freeBytes) {
                     @Override
                     public synchronized JournalLoadInformation load(
                             SparseArrayLinkedList<RecordInfo> records,
@@ -132,6 +118,12 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
 
         largeMessagesDirectory = LARGE_MESSAGES;
         largeMessagesFactory = new ReplicatedFileFactory(errors, LARGE_MESSAGES, names, WritePolicy.OF_ONE_SENDER);
+    }
+
+    /** Followers report only their space above the limit, so a majority below it is assumed to have half of the limit. */
+    private long freeBytes() {
+        var free = local.getUsableSpace();
+        return isMajorityFull.getAsBoolean() ? Math.min(free, DiskLimit.of(config).nodeFreeBytes() / 2) : free;
     }
 
     @Override
@@ -209,6 +201,11 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     @Override
     public void injectMonitor(FileStoreMonitor monitor) throws Exception {
         monitor.addStore(new ShardFileStore(Files.getFileStore(local.toPath()), isMajorityFull));
+        monitor.addCallback((usable, total, isWithinLimit, type) -> {
+            if (!isWithinLimit) {
+                ((DiskAwareJournal) originalMessageJournal).freeSpace();
+            }
+        });
         monitor.tick(); // Artemis would accept producers until the first period has passed.
     }
 }

@@ -67,7 +67,7 @@ public final class EngineFixture {
         return engine(storage(files));
     }
 
-    Storage storage(LeaderFiles files) {
+    ReplicatedStorage storage(LeaderFiles files) {
         return new ReplicatedStorage(files, GROUP, home, 0);
     }
 

@@ -27,7 +27,7 @@
 
     <!--
       Sends are rejected when the disk that holds data/ has less free space than this; receives and deletes continue. Below a quarter
-      of this value, the node closes its files and deletes data/reserve (another quarter), with which it can reopen for consumers and purges.
+      of this value, the node closes its files. It can then use data/reserve (another quarter) to reopen for consumers and purges.
     -->
     <min-disk-free>256M</min-disk-free>
     <disk-scan-period>500</disk-scan-period>

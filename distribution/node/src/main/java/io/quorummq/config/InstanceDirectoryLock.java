@@ -43,14 +43,22 @@ public final class InstanceDirectoryLock implements AutoCloseable {
                         + " is in use by another node" + (holder.isEmpty() ? "" : " (process " + holder + ")")
                         + ": stop that node, or specify another directory with --home");
             }
-            channel.truncate(0);
-            channel.write(
-                    ByteBuffer.wrap(Long.toString(ProcessHandle.current().pid()).getBytes(US_ASCII)), 0);
+            writeProcessId(channel);
             return new InstanceDirectoryLock(channel);
         } catch (IOException e) {
             throw closeOnFailure(channel, new ConfigurationException("cannot lock " + home.lock() + ": " + e, e));
         } catch (ConfigurationException e) {
             throw closeOnFailure(channel, e);
+        }
+    }
+
+    private static void writeProcessId(FileChannel channel) {
+        try {
+            channel.truncate(0);
+            channel.write(
+                    ByteBuffer.wrap(Long.toString(ProcessHandle.current().pid()).getBytes(US_ASCII)), 0);
+        } catch (IOException ignored) {
+            // The ID only improves an error message, and a node must be able to start on a full disk.
         }
     }
 

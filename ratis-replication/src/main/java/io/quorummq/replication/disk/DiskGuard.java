@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.disk;
 
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.snapshot.DiskSpace;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,11 +16,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes a node before its disk is completely full, and brings it back. Only an open node can consume messages or purge its log, so
  * a closed one does not wait for space: it reopens on its reserve if that helps, and otherwise replaces its files with the newer
- * ones of the nodes that went on without it.
+ * ones of the nodes that went on without it. An opening never gets all of the reserve, and the reserve grows again with the space
+ * that the node frees, so a burst of writes cannot take the room for the next opening.
  */
 public final class DiskGuard {
     private static final Duration REOPEN_PAUSE_MIN = Duration.ofSeconds(1);
-    private static final Duration REOPEN_PAUSE_MAX = Duration.ofMinutes(5);
+    private static final Duration REOPEN_PAUSE_MAX = Duration.ofMinutes(1);
     private static final Duration REFRESH_PAUSE = Duration.ofSeconds(15);
 
     private final DiskSpace space;
@@ -29,8 +31,11 @@ public final class DiskGuard {
     private final Logger log;
     private volatile State state = State.ROOMY;
 
-    /** The node closes below this. Each start on a nearly full disk lowers it, so only a few can follow each other. */
+    /** The node closes below this. It falls and rises with the reserve. */
     private long floorBytes;
+
+    /** Whether some replicas may be open although the state is {@code CLOSED}, because another one failed to open. */
+    private boolean isOpening;
 
     private Duration reopenPause = REOPEN_PAUSE_MIN;
     private long reopenAt;
@@ -54,11 +59,10 @@ public final class DiskGuard {
 
     /** Disk space that is set aside for a closed node. */
     public interface Reserve {
-        /** Allocates the reserve if it is not allocated. Fails if there is not enough space. */
-        void allocate() throws IOException;
+        long bytes();
 
-        /** Releases the reserved space for other writes. */
-        void release() throws IOException;
+        /** Allocates or releases space. If there is not enough, it fails and keeps what it has got. */
+        void resize(long bytes) throws IOException;
     }
 
     /**
@@ -101,11 +105,15 @@ public final class DiskGuard {
         return state;
     }
 
-    /** Makes room for a process that starts on a nearly full disk. Must precede the opening of its replicas. */
-    public void beforeStart() throws IOException {
-        if (free() < space.closeBelowBytes()) {
-            reserve.release();
-            lowerFloor();
+    /** Makes room for a process that starts on a nearly full disk, or waits for it. Must precede the opening of its replicas. */
+    public void beforeStart(Poller.Sleeper sleeper) throws IOException, InterruptedException {
+        for (drawOnReserve(); free() < space.startMinFreeBytes(); drawOnReserve()) {
+            if (logged.add("start")) {
+                log.error(
+                        "Disk full, and the reserve is used up. The start continues as soon as {} KB are free",
+                        space.startMinFreeBytes() >> 10);
+            }
+            sleeper.sleep(REOPEN_PAUSE_MIN);
         }
     }
 
@@ -133,7 +141,7 @@ public final class DiskGuard {
      * the polling thread.
      */
     public void full() {
-        if (state == State.CLOSED) {
+        if (state == State.CLOSED && !isOpening) {
             return;
         }
         try {
@@ -156,9 +164,7 @@ public final class DiskGuard {
         if (state == State.CLOSED) {
             return recover(free);
         }
-        if (free >= space.reserveAboveBytes()) {
-            takeReserve();
-        }
+        refillReserve();
         if (state == State.ROOMY) {
             return free < space.minFreeBytes() ? enterLow(free) : State.ROOMY;
         }
@@ -169,15 +175,22 @@ public final class DiskGuard {
         return free() >= space.minFreeBytes() + space.minFreeBytes() / 8 ? resumeSends() : State.LOW;
     }
 
-    private void takeReserve() {
+    private void refillReserve() {
+        var room = room();
+        floorBytes = Math.max(floorBytes, floorFor(room));
+        var wanted = space.reserveBytes(room);
+        var reserved = reserve.bytes();
         try {
-            reserve.allocate();
-            floorBytes = space.closeBelowBytes();
-            reopenPause = REOPEN_PAUSE_MIN;
+            if (room >= space.reserveAboveBytes()) {
+                reserve.resize(wanted);
+                reopenPause = REOPEN_PAUSE_MIN;
+            } else if (wanted > reserved + reserved / 8) { // The margin spares an fsync at every check.
+                reserve.resize(wanted);
+            }
         } catch (IOException e) {
             if (logged.add("reserve")) {
                 log.warn(
-                        "Failed to allocate the disk space reserve, a file that is deleted to free space when the disk fills up; will retry: {}",
+                        "Failed to allocate the disk space reserve, a file that gives the node room when the disk fills up; will retry: {}",
                         e.getMessage());
             }
         }
@@ -201,10 +214,10 @@ public final class DiskGuard {
             log.error("Disk full: {}. This node stops participating in the cluster until it has made room", reason);
         }
         if (free < floorBytes / 2) {
-            reserve.release(); // Stepping down needs room too. Otherwise, the last writes must not use it up.
+            drawOnReserve(); // Stepping down needs room too.
         }
         actions.close(reason);
-        reserve.release();
+        isOpening = false;
         reopenAt = after(reopenPause);
         refreshAt = reopenAt;
         return State.CLOSED;
@@ -218,15 +231,23 @@ public final class DiskGuard {
             return State.CLOSED;
         }
         reopenAt = after(REOPEN_PAUSE_MIN);
-        // A node that is not needed would only spend its room on the backlog that the others have accepted since.
-        if (free >= space.reopenMinFreeBytes()
-                && (free + actions.logBytes() >= space.reserveAboveBytes() || actions.isNeeded())) {
-            lowerFloor();
+        var room = room();
+        if (room < space.reopenMinFreeBytes()) {
+            if (logged.add("exhausted")) {
+                log.error(
+                        "Disk full, and the reserve is used up. This node can reopen by itself as soon as {} KB are free",
+                        space.reopenMinFreeBytes() >> 10);
+            }
+        } else if (room + actions.logBytes() >= space.reserveAboveBytes() || actions.isNeeded()) {
+            // Any other node would only spend its room on the backlog that the others have accepted since.
             reopenPause = Collections.min(List.of(reopenPause.multipliedBy(4), REOPEN_PAUSE_MAX));
-            return reopen(free);
+            reopenAt = after(reopenPause);
+            drawOnReserve();
+            return reopen(free());
         }
         if (nanoTicker.getAsLong() - refreshAt >= 0) {
             try {
+                drawOnReserve();
                 actions.refresh();
             } finally {
                 refreshAt = after(REFRESH_PAUSE);
@@ -235,11 +256,18 @@ public final class DiskGuard {
         return State.CLOSED;
     }
 
-    private void lowerFloor() {
-        floorBytes = Math.max(1, Math.min(space.closeBelowBytes(), free() / 4));
+    private void drawOnReserve() throws IOException {
+        var room = room();
+        floorBytes = floorFor(room);
+        reserve.resize(Math.min(reserve.bytes(), space.reserveBytes(room)));
+    }
+
+    private long floorFor(long room) {
+        return Math.max(1, Math.min(space.closeBelowBytes(), room / 4));
     }
 
     private State reopen(long free) throws Exception {
+        isOpening = true;
         actions.open();
         actions.rejectSends(shortage(free));
         log.info(
@@ -257,6 +285,11 @@ public final class DiskGuard {
 
     private long free() {
         return space.freeBytes().getAsLong();
+    }
+
+    /** Returns the space that would be free without the reserve. */
+    private long room() {
+        return free() + reserve.bytes();
     }
 
     private long after(Duration pause) {

@@ -12,6 +12,8 @@ import java.util.function.LongSupplier;
  */
 public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
     private static final long LOG_HEADROOM_BYTES = 256L << 20;
+    private static final long REOPEN_BYTES_MAX = 8L << 20;
+    private static final long PARTIAL_RESERVE_BYTES_MAX = 64L << 20;
 
     /** Returns whether retaining log entries that no replica has asked for could soon get producers rejected. */
     public boolean isLow() {
@@ -38,24 +40,29 @@ public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
         return OptionalLong.of(free < minFreeBytes / 2 ? 0 : minFreeBytes);
     }
 
-    /** Returns the free space below which a node that has its reserve closes. */
+    /** Returns the free space below which a node that has its full reserve closes. */
     public long closeBelowBytes() {
         return minFreeBytes / 4;
     }
 
     /** Returns the free space that a closed node needs in order to open at all. */
     public long reopenMinFreeBytes() {
-        return minFreeBytes / 32;
+        return Math.min(minFreeBytes / 32, REOPEN_BYTES_MAX);
     }
 
-    /** Returns the size of the file that a node deletes when it closes. */
-    public long reserveBytes() {
-        return minFreeBytes / 4;
+    /** Returns the free space that a start waits for. It is less, because only a started node can fetch newer files. */
+    public long startMinFreeBytes() {
+        return reopenMinFreeBytes() / 8;
     }
 
-    /** Returns the free space from which the reserve is allocated, which then takes nothing from snapshot transfers. */
+    /** Returns the size of the reserve for the given room, which is the free space together with the reserve. */
+    public long reserveBytes(long roomBytes) {
+        return roomBytes >= reserveAboveBytes() ? minFreeBytes / 4 : Math.min(roomBytes / 4, PARTIAL_RESERVE_BYTES_MAX);
+    }
+
+    /** Returns the room from which the reserve has its full size, and still takes nothing from snapshot transfers. */
     public long reserveAboveBytes() {
-        return transferMinFreeBytes() + reserveBytes();
+        return transferMinFreeBytes() + minFreeBytes / 4;
     }
 
     /** Returns the number of bytes that can still be written before producers are rejected. */

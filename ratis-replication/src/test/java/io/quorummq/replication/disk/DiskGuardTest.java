@@ -2,6 +2,7 @@
 package io.quorummq.replication.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.quorummq.replication.snapshot.DiskSpace;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class DiskGuardTest {
         guard.tick();
 
         assertThat(node.events).isEmpty();
-        assertThat(node.reserved).isTrue();
+        assertThat(node.reserved).isEqualTo(RESERVE);
         assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
     }
 
@@ -48,9 +49,9 @@ final class DiskGuardTest {
     @Test
     void neededNodeReopensOnItsReserveAndKeepsRejectingSends() {
         fillUntilClosed();
-        assertThat(node.free).isEqualTo(399);
 
         pass(Duration.ofSeconds(2));
+        assertThat(node.free).isEqualTo(300);
         observe(100);
         pass(Duration.ofHours(1));
 
@@ -65,10 +66,55 @@ final class DiskGuardTest {
 
         observe(1_100);
         assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
-        assertThat(node.reserved).isTrue();
+        assertThat(node.reserved).isEqualTo(RESERVE);
 
         observe(199);
         assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
+    }
+
+    @Test
+    void burstsThatFillTheDiskNeverTakeTheRoomToReopen() {
+        fillUntilClosed();
+        pass(Duration.ofSeconds(2));
+
+        for (var burst = 0; burst < 10; burst++) {
+            var written = node.free;
+            node.free = 0;
+            guard.full();
+            assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
+            pass(Duration.ofMinutes(1));
+            assertThat(guard.state()).as("after burst %d", burst).isEqualTo(DiskGuard.State.LOW);
+
+            observe(node.free + written); // The open node purges its log and deletes unfinished files.
+        }
+    }
+
+    @Test
+    void nodeReturnsWhenAnotherProgramGivesBackTheSpaceThatItTook() {
+        fillUntilClosed();
+        for (var second = 0; second < 600; second++) {
+            node.free = 0;
+            pass(Duration.ofSeconds(1));
+        }
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
+
+        node.free = space.reopenMinFreeBytes();
+        pass(Duration.ofSeconds(1));
+
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.LOW);
+    }
+
+    @Test
+    void replicasThatOpenedBeforeAnotherFailedAreClosedWhenTheDiskIsFull() {
+        fillUntilClosed();
+        guard.full();
+        node.failing = true;
+        pass(Duration.ofSeconds(2));
+        assertThat(node.events).containsExactly("refuse", "close");
+
+        guard.full();
+
+        assertThat(node.events).containsExactly("refuse", "close", "close");
     }
 
     @Test
@@ -82,7 +128,7 @@ final class DiskGuardTest {
             pass(Duration.ofSeconds(1));
         }
 
-        assertThat(node.events).filteredOn("open"::equals).hasSizeBetween(2, 3);
+        assertThat(node.events).filteredOn("open"::equals).hasSizeBetween(3, 5);
         assertThat(guard.state()).isEqualTo(DiskGuard.State.CLOSED);
     }
 
@@ -110,14 +156,21 @@ final class DiskGuardTest {
     }
 
     @Test
-    void processThatStartsOnAFullDiskUsesTheReserve() throws IOException {
-        node.reserved = true;
+    void processThatStartsOnAFullDiskUsesMostOfTheReserve() throws Exception {
+        node.reserved = RESERVE;
 
-        guard.beforeStart();
-        observe(RESERVE - 10);
+        guard.beforeStart(time -> fail("the start waited"));
+        assertThat(node.free).isEqualTo(RESERVE / 4 * 3);
+        observe(RESERVE / 4);
 
-        assertThat(node.reserved).isFalse();
         assertThat(node.events).containsExactly("refuse");
+    }
+
+    @Test
+    void processThatStartsWithoutAnyRoomWaitsForIt() throws Exception {
+        guard.beforeStart(time -> node.free++);
+
+        assertThat(node.free).isEqualTo(space.startMinFreeBytes()).isPositive();
     }
 
     @Test
@@ -150,16 +203,17 @@ final class DiskGuardTest {
     }
 
     @Test
-    void reserveFileAllocatesItsFullSize(@TempDir Path directory) throws Exception {
+    void reserveFileGrowsAndShrinks(@TempDir Path directory) throws Exception {
         var file = directory.resolve("reserve");
-        var reserve = new ReserveFile(file, (1 << 20) + 17);
+        var reserve = new ReserveFile(file);
+        assertThat(reserve.bytes()).isZero();
 
-        reserve.allocate();
-        reserve.allocate();
-        assertThat(file).hasSize((1 << 20) + 17);
+        for (var bytes : new long[] {5, (1 << 20) + 17, 100, 0}) {
+            reserve.resize(bytes);
 
-        reserve.release();
-        assertThat(file).doesNotExist();
+            assertThat(file).hasSize(bytes);
+            assertThat(reserve.bytes()).isEqualTo(bytes);
+        }
     }
 
     private void fillUntilClosed() {
@@ -185,20 +239,19 @@ final class DiskGuardTest {
         final List<String> events = new ArrayList<>();
         long free;
         long logBytes;
-        boolean reserved;
+        long reserved;
         boolean failing;
         boolean isNeeded = true;
 
         @Override
-        public void allocate() {
-            free -= reserved ? 0 : RESERVE;
-            reserved = true;
+        public long bytes() {
+            return reserved;
         }
 
         @Override
-        public void release() {
-            free += reserved ? RESERVE : 0;
-            reserved = false;
+        public void resize(long bytes) {
+            free -= bytes - reserved;
+            reserved = bytes;
         }
 
         @Override

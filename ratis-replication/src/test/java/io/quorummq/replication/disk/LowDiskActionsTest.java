@@ -116,7 +116,7 @@ final class LowDiskActionsTest {
     private DiskGuard guard(TestCluster.Node node) {
         return new DiskGuard(
                 new DiskSpace(free::get, 800),
-                new ReserveFile(directory.resolve("reserve"), 100),
+                new ReserveFile(directory.resolve("reserve")),
                 new LowDiskActions(node.raft, refusals::add),
                 System::nanoTime);
     }

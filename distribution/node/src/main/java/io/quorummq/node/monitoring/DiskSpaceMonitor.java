@@ -10,6 +10,7 @@ import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.CauseChain;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.disk.DiskGuard;
@@ -76,17 +77,18 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
         minFreeBytes = configuration.minDiskFreeBytes();
         freeBytes = () -> data.toFile().getUsableSpace();
         sizeBytes = () -> data.toFile().getTotalSpace();
-        guard = new DiskGuard(
-                space(), new ReserveFile(data.resolve("reserve"), space().reserveBytes()), this, System::nanoTime);
+        guard = new DiskGuard(space(), new ReserveFile(data.resolve("reserve")), this, System::nanoTime);
     }
 
-    /** Makes room if the disk is nearly full. Must be called before the node writes to it. */
+    /** Makes room if the disk is nearly full, or waits for it. Must be called before the node writes to it. */
     public void beforeStart() {
         try {
-            guard.beforeStart();
+            guard.beforeStart(Poller.SYSTEM.sleeper());
         } catch (IOException e) {
             LOG.warn(
-                    "Failed to delete the disk space reserve although the disk is nearly full; the start continues", e);
+                    "Failed to shrink the disk space reserve although the disk is nearly full; the start continues", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

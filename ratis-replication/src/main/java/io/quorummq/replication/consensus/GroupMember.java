@@ -73,6 +73,11 @@ public interface GroupMember extends AutoCloseable {
     /** Replaces the files of this closed member with those of another if that leaves enough free space, and waits for that. */
     default void refreshToFreeSpace() throws IOException, InterruptedException {}
 
+    /** Returns whether {@link #refreshToFreeSpace} has deleted files of this closed member, and has yet to fetch the rest. */
+    default boolean isIncomplete() {
+        return false;
+    }
+
     /** Returns the current replication metrics. They are also available while the member is closed. */
     ReplicationMetricsSnapshot figures();
 

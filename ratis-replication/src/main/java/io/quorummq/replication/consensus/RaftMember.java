@@ -518,6 +518,11 @@ public final class RaftMember implements GroupMember {
     }
 
     @Override
+    public boolean isIncomplete() {
+        return installer.filter(SnapshotReceiver::isIncomplete).isPresent();
+    }
+
+    @Override
     public void refreshToFreeSpace() throws IOException, InterruptedException {
         CompletableFuture<Void> transfer;
         // Under the lock, so that a discard either prevents the transfer or finds it running and stops it.

@@ -81,6 +81,9 @@ public final class DiskGuard {
         /** Returns whether a shard of the closed node has no majority of open replicas with room. */
         boolean isNeeded() throws Exception;
 
+        /** Returns whether a refresh has failed after deleting files. An open node could not purge its log until it has caught up. */
+        boolean isIncomplete();
+
         /** Returns the size of the Raft logs, which an open node would purge. */
         long logBytes();
 
@@ -224,7 +227,8 @@ public final class DiskGuard {
     }
 
     private State recover(long free) throws Exception {
-        if (free >= space.transferMinFreeBytes()) {
+        var isWhole = !actions.isIncomplete();
+        if (isWhole && free >= space.transferMinFreeBytes()) {
             return reopen(free);
         }
         if (nanoTicker.getAsLong() - reopenAt < 0) {
@@ -238,7 +242,7 @@ public final class DiskGuard {
                         "Disk full, and the reserve is used up. This node can reopen by itself as soon as {} KB are free",
                         space.reopenMinFreeBytes() >> 10);
             }
-        } else if (room + actions.logBytes() >= space.reserveAboveBytes() || actions.isNeeded()) {
+        } else if ((isWhole && room + actions.logBytes() >= space.reserveAboveBytes()) || actions.isNeeded()) {
             // Any other node would only spend its room on the backlog that the others have accepted since.
             reopenPause = Collections.min(List.of(reopenPause.multipliedBy(4), REOPEN_PAUSE_MAX));
             reopenAt = after(reopenPause);

@@ -51,6 +51,11 @@ public final class LowDiskActions implements DiskGuard.Actions {
     }
 
     @Override
+    public boolean isIncomplete() {
+        return member.isIncomplete();
+    }
+
+    @Override
     public long logBytes() {
         return member.figures().logBytes();
     }

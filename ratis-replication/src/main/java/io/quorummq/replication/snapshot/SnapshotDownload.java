@@ -55,13 +55,16 @@ public final class SnapshotDownload {
     private final JoinThrottle throttle;
     private final LongConsumer progress;
     private volatile boolean cancelled;
+    private boolean hasDeletedFiles;
 
     /** The state of the replica that receives the snapshot. */
     enum Mode {
         OPEN,
         CLOSED,
         /** It has closed for a full disk, and on such a disk accepts only a transfer that gains space. */
-        FREEING_SPACE;
+        FREEING_SPACE,
+        /** Such a transfer has failed after it deleted the obsolete files. The gain is made, so the rest only has to fit. */
+        COMPLETING;
 
         LocalFiles localFiles() {
             return this == OPEN ? LocalFiles.IN_USE : LocalFiles.AT_REST;
@@ -118,6 +121,11 @@ public final class SnapshotDownload {
     /** Cancels the current attempt and any later one. Cancellation takes effect soon, not immediately. */
     void cancel() {
         cancelled = true;
+    }
+
+    /** Returns whether this attempt has deleted obsolete files, so that the replica is incomplete if it has failed. */
+    boolean hasDeletedFiles() {
+        return hasDeletedFiles;
     }
 
     /**
@@ -204,19 +212,23 @@ public final class SnapshotDownload {
      */
     private void requireSpace(NodeAddress source, ByteBuffer manifest)
             throws InsufficientSpaceException, InterruptedException {
-        var available = space.transferBytesMax();
+        var isFull = mode == Mode.FREEING_SPACE || mode == Mode.COMPLETING;
+        var available = mode == Mode.COMPLETING
+                ? space.freeBytes().getAsLong() - space.reopenMinFreeBytes()
+                : space.transferBytesMax();
         var needed = SnapshotImport.bytesNeeded(disk, manifest, mode.localFiles());
-        if (needed <= (mode == Mode.FREEING_SPACE ? available : Math.max(0, available))) {
+        if (needed <= (isFull ? available : Math.max(0, available))) {
             return;
         }
         var obsolete = new ObsoleteFiles(disk, manifest);
         var obsoleteBytes = obsolete.bytes();
         var availableWhileClosed = Math.max(0, available + obsoleteBytes);
         // Any gain helps a full disk, because it adds to those of the other shards and of purging the logs.
-        var isGain = mode == Mode.FREEING_SPACE && needed < obsoleteBytes;
+        var isGain = isFull && needed < obsoleteBytes;
         if (isGain || (mode != Mode.OPEN && needed <= available + obsoleteBytes)) {
             LOG.info("Shard {}: deleting the files that {} has deleted, to make room for its snapshot", shard, source);
             obsolete.delete();
+            hasDeletedFiles = true;
             return;
         }
         try {

@@ -73,6 +73,8 @@ public final class SnapshotReceiver {
     /** Whether the staging directory holds the blocks of a failed attempt, from which the next one continues. */
     private volatile boolean resumable;
 
+    private volatile boolean isIncomplete;
+
     /** The open Raft member that has fallen behind and needs a snapshot transfer. */
     public interface LaggingMember {
         /** Returns the other members, with the most promising source first. */
@@ -239,7 +241,7 @@ public final class SnapshotReceiver {
                     self,
                     replica.disk(),
                     space,
-                    mode,
+                    mode == Mode.FREEING_SPACE && isIncomplete ? Mode.COMPLETING : mode,
                     configurations,
                     throttle,
                     bytesReceived::addAndGet);
@@ -278,6 +280,8 @@ public final class SnapshotReceiver {
                         shard,
                         source,
                         e);
+            } finally {
+                isIncomplete |= mode == Mode.FREEING_SPACE && fetch.hasDeletedFiles();
             }
         }
         return null;
@@ -372,8 +376,14 @@ public final class SnapshotReceiver {
             if (fetched != null) {
                 Store.finishImport(replica.disk());
                 replica.damage().clear();
+                isIncomplete = false;
             }
         });
+    }
+
+    /** Returns whether {@link #transferToFreeSpace} has deleted files and then failed, and the member has not been opened since. */
+    public boolean isIncomplete() {
+        return isIncomplete;
     }
 
     /**
@@ -447,6 +457,7 @@ public final class SnapshotReceiver {
         stopped = false;
         // Opening the store has deleted the staging directory.
         resumable = false;
+        isIncomplete = false;
     }
 
     /**

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,7 +96,7 @@ final class FullDiskSnapshotTransferTest {
     }
 
     @Test
-    void closedMemberMakesRoomFromTheFilesThatTheOthersHaveDeleted() throws Exception {
+    void closedMemberMakesRoomFromTheFilesThatTheOthersHaveDeletedAndCompletesAFailedTransfer() throws Exception {
         var unchanged = replicas.files(away).resolve("data/" + UNCHANGED);
         // Other shards or the log take so much that this shard alone cannot make enough room to reopen.
         away.freeBytes = TRANSFER_MIN_FREE_BYTES / 2;
@@ -107,11 +108,24 @@ final class FullDiskSnapshotTransferTest {
         var log = cluster.leader().leadership().orElseThrow().log();
         log.append(new FileOperation.Delete(UNCHANGED), replicas.acks.of(0));
         log.barrier().get(30, TimeUnit.SECONDS);
+        var isFailing = new AtomicBoolean(true);
+        replicas.disk(away).onStep(step -> {
+            if (isFailing.get() && step.startsWith("write import/data")) {
+                throw new IllegalStateException("the test fails the transfer");
+            }
+        });
 
         await().atMost(FileBackedCluster.PATIENCE).untilAsserted(() -> {
             cluster.othersThan(away).forEach(node -> node.raft.checkpointSoon());
             away.raft.refreshToFreeSpace();
             assertThat(unchanged).doesNotExist();
+        });
+        assertThat(away.raft.isIncomplete()).isTrue();
+
+        isFailing.set(false);
+        await().atMost(FileBackedCluster.PATIENCE).until(() -> {
+            away.raft.refreshToFreeSpace();
+            return !away.raft.isIncomplete();
         });
         assertThat(away.raft.isOpen()).isFalse();
         away.raft.open(RaftMember.StartupMode.RESTART);

@@ -156,6 +156,21 @@ final class DiskGuardTest {
     }
 
     @Test
+    void nodeWhoseRefreshFailedAfterDeletingFilesReopensOnlyIfItIsNeeded() {
+        node.isNeeded = false;
+        fillUntilClosed();
+        node.isIncomplete = true;
+        node.free = 2_000;
+
+        pass(Duration.ofSeconds(20));
+        assertThat(node.events).containsExactly("refuse", "close", "refresh", "refresh");
+
+        node.isNeeded = true;
+        pass(Duration.ofSeconds(1));
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
+    }
+
+    @Test
     void processThatStartsOnAFullDiskUsesMostOfTheReserve() throws Exception {
         node.reserved = RESERVE;
 
@@ -241,6 +256,7 @@ final class DiskGuardTest {
         long logBytes;
         long reserved;
         boolean failing;
+        boolean isIncomplete;
         boolean isNeeded = true;
 
         @Override
@@ -257,6 +273,11 @@ final class DiskGuardTest {
         @Override
         public boolean isNeeded() {
             return isNeeded;
+        }
+
+        @Override
+        public boolean isIncomplete() {
+            return isIncomplete;
         }
 
         @Override

@@ -247,6 +247,11 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     }
 
     @Override
+    public boolean isIncomplete() {
+        return members().anyMatch(LowDiskActions::isIncomplete);
+    }
+
+    @Override
     public long logBytes() {
         return members().mapToLong(LowDiskActions::logBytes).sum();
     }

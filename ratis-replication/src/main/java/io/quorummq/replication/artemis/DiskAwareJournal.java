@@ -60,11 +60,12 @@ class DiskAwareJournal extends JournalImpl {
         minFreeBytes = DiskLimit.of(config).nodeFreeBytes();
     }
 
-    /** Compacts in the background if that frees a file. Must be called periodically while the disk is full. */
+    /** Compacts in the background if that frees a file and half of what it copies. Must be called periodically while the disk is full. */
     void freeSpace() {
         compactions.execute(() -> {
-            var unusedBytes = (long) getDataFilesCount() * getFileSize() - liveBytes();
-            if (unusedBytes >= getFileSize() && System.nanoTime() - retryAt >= 0) {
+            var live = liveBytes();
+            var unusedBytes = (long) getDataFilesCount() * getFileSize() - live;
+            if (unusedBytes >= Math.max(getFileSize(), live / 2) && System.nanoTime() - retryAt >= 0) {
                 compact();
             }
         });

@@ -100,18 +100,18 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
         var executors = new JournalExecutorFactory(ioExecutorFactory);
         appends = executors.appends();
         messageJournal = new DiskAwareJournal(executors, config, journalFF, errors, this::freeBytes) {
-                    @Override
-                    public synchronized JournalLoadInformation load(
-                            SparseArrayLinkedList<RecordInfo> records,
-                            List<PreparedTransactionInfo> prepared,
-                            TransactionFailureCallback failures)
-                            throws Exception {
-                        var loader = new PruningJournalLoader(records, prepared, failures, pruneAfterBytes);
-                        var loaded = load(loader);
-                        loader.prune();
-                        return loaded;
-                    }
-                };
+            @Override
+            public synchronized JournalLoadInformation load(
+                    SparseArrayLinkedList<RecordInfo> records,
+                    List<PreparedTransactionInfo> prepared,
+                    TransactionFailureCallback failures)
+                    throws Exception {
+                var loader = new PruningJournalLoader(records, prepared, failures, pruneAfterBytes);
+                var loaded = load(loader);
+                loader.prune();
+                return loaded;
+            }
+        };
         messageJournal.replaceableRecord(JournalRecordIds.UPDATE_DELIVERY_COUNT);
         messageJournal.replaceableRecord(JournalRecordIds.SET_SCHEDULED_DELIVERY_TIME);
         originalMessageJournal = messageJournal;
@@ -123,7 +123,9 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     /** Followers report only their space above the limit, so a majority below it is assumed to have half of the limit. */
     private long freeBytes() {
         var free = local.getUsableSpace();
-        return isMajorityFull.getAsBoolean() ? Math.min(free, DiskLimit.of(config).nodeFreeBytes() / 2) : free;
+        return isMajorityFull.getAsBoolean()
+                ? Math.min(free, DiskLimit.of(config).nodeFreeBytes() / 2)
+                : free;
     }
 
     @Override

@@ -60,7 +60,8 @@ final class DiskAwareJournalTest {
     void consumedMessagesLeaveTheJournalWhileProducersAreRejected() throws Exception {
         var isFull = new AtomicBoolean();
         var fixture = new EngineFixture(directory.resolve("home"))
-                .with("<journal-file-size>" + FILE_BYTES + "</journal-file-size><disk-scan-period>20</disk-scan-period>");
+                .with("<journal-file-size>" + FILE_BYTES
+                        + "</journal-file-size><disk-scan-period>20</disk-scan-period>");
         try (var engine = fixture.engine(fixture.storage(log.files()).fullWhile(isFull::get))) {
             engine.start();
             try (var connection = fixture.core()) {

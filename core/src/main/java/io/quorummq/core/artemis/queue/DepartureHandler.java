@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.Pair;
@@ -174,6 +177,23 @@ final class DepartureHandler {
         return false;
     }
 
+    /** Dead-letters a leased message at the request of its receiver, or fails and leaves it to the caller. */
+    void rejectLeased(MessageReference ref, String reason) throws Exception {
+        var target = deadLetters.targets().of(queue).orElseThrow(() -> CmqError.NO_DEAD_LETTER_QUEUE.because(
+                "queueName", queue.getName(), "a queue with a dead-letter policy or a dead-letter-address"));
+        try {
+            if (queue.deleteIfCleared(ref, false) || deadLetters.move(queue, ref, target, reason, false)) {
+                return;
+            }
+        } catch (ActiveMQException e) {
+            // A full outbox has the same type as a full address, but another class.
+            if (e.getType() != ActiveMQExceptionType.ADDRESS_FULL) {
+                throw e;
+            }
+        }
+        throw CmqError.DEAD_LETTER_REJECTED.because("deadLetterQueue", target.address());
+    }
+
     /**
      * Dead-letters or deletes a message that no consumer holds, such as one whose lease has ended, if it exceeds the age or
      * the receive count of the queue's attributes. The caller has taken the message, and must not hold the monitor.
@@ -182,16 +202,21 @@ final class DepartureHandler {
      */
     boolean evict(MessageReference ref) throws Exception {
         var isTooOld = rules.isTooOld(ref, context.now());
-        var target = isTooOld ? rules.deadLetterByAge() : rules.deadLetterByCount(ref);
+        var target = isTooOld ? rules.deadLetterByAge().map(Target::queue) : targetAfterLease(ref);
         if (target.isPresent()) {
             var reason = isTooOld ? "too old" : DeadLetters.exhausted(ref);
-            return deadLetters.move(queue, ref, Target.queue(target.get()), reason, false);
+            return deadLetters.move(queue, ref, target.get(), reason, false);
         }
         if (isTooOld) {
             RemovalReasons.state(ref, MessageEnd.RETENTION);
             queue.acknowledge(null, ref, AckReason.EXPIRED, null, false);
         }
         return isTooOld;
+    }
+
+    /** Returns the dead-letter queue if the message's latest lease is its last attempt. */
+    Optional<Target> targetAfterLease(MessageReference ref) {
+        return rules.deadLetterByCount(ref).map(Target::queue);
     }
 
     // --- Expiry ---

@@ -76,7 +76,7 @@ public final class QueueLeaseControl implements LeaseControl {
         var delays = context.part(DelayEngine.class);
         var mayLeave = inMemory.isPresent()
                 && (!delays.isNear(due)
-                        || queue.rules().deadLetterByCount(inMemory.get()).isPresent());
+                        || queue.departures().targetAfterLease(inMemory.get()).isPresent());
         if (mayLeave && tryRemove(handle, now, ref -> evictOrPostpone(ref, delay))) {
             return true;
         }
@@ -98,17 +98,16 @@ public final class QueueLeaseControl implements LeaseControl {
             if (queue.table().leaseOwnedBy(handle.value(), now).isEmpty()) {
                 return invalid(operation);
             }
-            var mover = new ReceiverDeadLetterMover(queue, server, reason, client);
-            mover.requireTarget();
+            Step<MessageReference> rejection = ref -> queue.trace().onBehalfOf(client, () -> {
+                queue.departures().rejectLeased(ref, reason);
+                return true;
+            });
             // Claim first: an unread message can be read at any moment, but a message in memory stays there.
             var unread = queue.leases().claimUnread(handle.value());
             if (unread.isPresent()) {
-                return new UnreadMessageRemover(server, queue, queue.gate()).remove(unread.get(), mover::move);
+                return new UnreadMessageRemover(server, queue, queue.gate()).remove(unread.get(), rejection::apply);
             }
-            var isMoved = tryRemove(handle.value(), context.now(), ref -> {
-                mover.move(ref);
-                return true;
-            });
+            var isMoved = tryRemove(handle.value(), context.now(), rejection);
             return isMoved ? operation.whenDurable(true) : invalid(operation);
         });
     }

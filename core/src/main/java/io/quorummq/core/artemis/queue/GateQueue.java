@@ -202,7 +202,7 @@ public final class GateQueue extends ScheduledMessagesQueue
         return purger.watermark();
     }
 
-    RedeliveryScheduler redelivery() {
+    public RedeliveryScheduler redelivery() {
         return redelivery;
     }
 

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores when a message of a {@link GateQueue} is redelivered: in its lease record or, after a long delay, in a bucket. */
-final class RedeliveryScheduler {
+public final class RedeliveryScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(RedeliveryScheduler.class);
 
     private final GateQueue queue;
@@ -47,7 +47,7 @@ final class RedeliveryScheduler {
      * Moves the message to a bucket if its redelivery delay is long, and returns whether it was moved. If the move
      * fails, the message waits in memory instead, because an exception would leave it in no queue.
      */
-    boolean tryPostpone(MessageReference ref, long delayMillis) {
+    public boolean tryPostpone(MessageReference ref, long delayMillis) {
         try {
             return postponeIfDistant(ref, delayMillis);
         } catch (Exception e) {

@@ -370,22 +370,10 @@ final class LeasedPushQueue implements PushQueue {
      * keep its position.
      */
     private void hide(MessageReference ref, Duration delay) throws Exception {
-        var due = context.now() + delay.toMillis();
-        var delays = context.part(DelayEngine.class);
-        if (ref.isDurable() && !delays.isNear(due) && !isOrdered()) {
-            var id = ref.getMessageID();
-            var firstReceived = gate.table().lease(id).map(Lease::firstReceived).orElse(0L);
-            delays.postpone(
-                    gate,
-                    ref,
-                    due,
-                    ref.getDeliveryCount(),
-                    firstReceived,
-                    MessageMapper.visibleId(ref.getMessage(), id).value());
-            return;
+        if (isOrdered() || !gate.redelivery().tryPostpone(ref, delay.toMillis())) {
+            gate.leases().remember(ref, delay.toMillis());
+            gate.addSorted(ref, false);
         }
-        gate.leases().remember(ref, delay.toMillis());
-        gate.addSorted(ref, false);
     }
 
     /** Settles a message on the queue's executor. A message whose lease has expired is left to its next receiver. */

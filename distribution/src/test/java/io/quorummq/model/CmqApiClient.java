@@ -81,14 +81,22 @@ record CmqApiClient(URI endpoint, Credential login) implements Client {
 
     @Override
     public List<Received> receive(Destination from, int count, Outcome outcome, Duration wait) throws Exception {
+        return receive(
+                from, count, wait, outcome == Outcome.ACKNOWLEDGE ? "DeleteMessage" : "DeadLetterMessage", Map.of());
+    }
+
+    /** Receives messages, and ends the lease of each with the given action. */
+    List<Received> receive(Destination from, int count, Duration wait, String action, Map<String, String> more)
+            throws Exception {
         var received = new ArrayList<Received>();
         var deadline = Instant.now().plus(wait);
         while (received.size() < count && Instant.now().isBefore(deadline)) {
             var message = call("ReceiveMessage", from, Map.of("pollingWaitSeconds", "5", "visibilityTimeout", "600"));
             if (!message.members().isEmpty()) {
                 received.add(Received.of(message.text("msgBody"), message.object("properties")::get));
-                var handle = Map.of("receiptHandle", message.text("receiptHandle"));
-                call(outcome == Outcome.ACKNOWLEDGE ? "DeleteMessage" : "DeadLetterMessage", from, handle);
+                var parameters = new HashMap<>(more);
+                parameters.put("receiptHandle", message.text("receiptHandle"));
+                call(action, from, parameters);
                 deadline = Instant.now().plus(wait);
             }
         }

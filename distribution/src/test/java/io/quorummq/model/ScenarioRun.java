@@ -198,12 +198,7 @@ final class ScenarioRun {
                 var delay = feature == LONG_RELEASE ? Outgoing.LONG_DELAY : Outgoing.SHORT_DELAY;
                 var count = Math.min(1, expected.count());
                 var begun = Instant.now();
-                assertThat(rest.receive(
-                                queue,
-                                count,
-                                expected.patience(),
-                                "POST",
-                                "/release?delaySeconds=" + delay.toSeconds()))
+                assertThat(release(queue, count, Long.toString(delay.toSeconds())))
                         .hasSize(count);
                 expected.delayed(begun, delay.multipliedBy(count));
             }
@@ -215,6 +210,14 @@ final class ScenarioRun {
             }
             default -> throw new IllegalArgumentException(feature + " takes no step");
         }
+    }
+
+    /** A dead-lettering queue may allow one attempt, which only a release over the CMQ API does not use up. */
+    private List<Received> release(Destination queue, int count, String seconds) throws Exception {
+        var wait = expected.patience();
+        return scenario.has(DEAD_LETTER)
+                ? topology.cmq().receive(queue, count, wait, "ReleaseMessage", Map.of("delaySeconds", seconds))
+                : topology.rest().receive(queue, count, wait, "POST", "/release?delaySeconds=" + seconds);
     }
 
     private void consume(Protocol protocol, Destination queue, Outcome outcome) throws Exception {

@@ -153,7 +153,8 @@ final class Topology implements AutoCloseable {
                     .formatted(
                             at(place).address(),
                             (isDeadLettering ? at(place + 1) : at(place).deadLetters()).address()));
-            if (isDeadLettering) {
+            // An HTTP receiver dead-letters its messages explicitly.
+            if (isDeadLettering && !scenario.receiver().isHttp()) {
                 xml.append("<max-delivery-attempts>1</max-delivery-attempts>");
             }
             if (linkFrom(place, EXPIRY)) {

@@ -119,6 +119,24 @@ final class SpreadCmqTest {
     }
 
     @Test
+    void onlyANativeReceiveEndsInTheDeadLetterQueueOfAnotherShard() {
+        create("mz-failing");
+        call("SendMessage queueName=mz-failing msgBody=poison");
+        var receive = "ReceiveMessage queueName=mz-failing pollingWaitSeconds=30 visibilityTimeout=600";
+
+        for (var attempt = 1; attempt <= 11; attempt++) {
+            var held = call(attempt == 10 ? receive : receive + " " + NativeRequests.MARK + "=1");
+            call("ReleaseMessage queueName=mz-failing receiptHandle=" + held.text("receiptHandle"));
+        }
+
+        var letter = receive("DLQ");
+        call("DeleteMessage queueName=DLQ receiptHandle=" + letter.text("receiptHandle"));
+        assertThat(letter.members())
+                .containsEntry("deadLetterSourceQueue", "mz-failing")
+                .containsEntry("deadLetterReason", "received 11 times");
+    }
+
+    @Test
     void queueIsServedByTheShardOfItsNameInAnyLetterCase() {
         var ids = Stream.of("a-own", "M-own", "mz-own")
                 .map(name -> call("CreateQueue queueName=" + name).text("queueId"))

@@ -186,7 +186,7 @@ final class BehaviorTable {
     private void routing() {
         row("STOMP send to /queue/NAME reaches the queue NAME", this::stompPrefix);
         row("JMS deliveries before a message goes to DLQ", this::deliveriesBeforeDeadLetter);
-        row("REST message that is released 11 times", this::releaseElevenTimes);
+        row("REST deliveries before a message goes to DLQ", this::releasesBeforeDeadLetter);
         row("expired message goes to ExpiryQueue", () -> {
             try (var jms = amqp(JMSContext.AUTO_ACKNOWLEDGE)) {
                 jms.createProducer()
@@ -245,19 +245,20 @@ final class BehaviorTable {
         }
     }
 
-    /** That is once more than max-delivery-attempts, which does not apply to HTTP consumers. */
-    private String releaseElevenTimes() throws Exception {
+    private int releasesBeforeDeadLetter() throws Exception {
         node.require(LOGIN, "PUT /queues/new-released");
         node.require(LOGIN, "POST /queues/new-released/messages failing over REST");
-        for (var i = 0; i < 11; i++) {
+        var deliveries = new int[1];
+        await().pollInSameThread().atMost(WAIT).until(() -> {
             var handle = Pattern.compile("\"receiptHandle\":\"(\\w+)")
-                    .matcher(node.require(LOGIN, "POST /queues/new-released/receive?waitSeconds=20"));
-            if (!handle.find()) {
-                return isDeadLetter("failing over REST") ? "DLQ" : "missing";
+                    .matcher(node.require(LOGIN, "POST /queues/new-released/receive?waitSeconds=0"));
+            if (handle.find()) {
+                deliveries[0]++;
+                node.require(LOGIN, "POST /queues/new-released/leases/" + handle.group(1) + "/release");
             }
-            node.require(LOGIN, "POST /queues/new-released/leases/" + handle.group(1) + "/release");
-        }
-        return "stays";
+            return isDeadLetter("failing over REST");
+        });
+        return deliveries[0];
     }
 
     private boolean isDeadLetter(String body) throws IOException, InterruptedException {

@@ -46,7 +46,7 @@ final class SameBehaviorIT {
             subscription is held when its owner is removed      | true
             STOMP send to /queue/NAME reaches the queue NAME    | true
             JMS deliveries before a message goes to DLQ         | 10
-            REST message that is released 11 times              | stays
+            REST deliveries before a message goes to DLQ        | 10
             expired message goes to ExpiryQueue                 | true
             half message for a queue without transactions       | rejected
             checked send to a full queue of another shard       | rejected

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Exempts the requests of the REST API, the commands and the console from the rules that exist only for CMQ's clients:
- * its default limits, its ranges of attributes, and names that ignore letter case.
+ * its default limits, its ranges of attributes, names that ignore letter case, and unlimited delivery attempts.
  */
 public final class NativeRequests {
     /** The parameter whose presence marks a native request. */

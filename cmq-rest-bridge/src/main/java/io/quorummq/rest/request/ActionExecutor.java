@@ -127,7 +127,7 @@ final class ActionExecutor {
                         named.isAudited() ? request.params().reportingReadsTo(usedParameters::add) : request.params();
                 var asked = params.text("tenant").map(TenantName::new);
                 var isOfActingTenant = named.shardChoice() == ShardChoice.ACTING_TENANT;
-                var all = NativeRequests.isMarked(params.all()) ? queues.withExactNames() : queues;
+                var all = NativeRequests.isMarked(params.all()) ? queues.forNativeRequest() : queues;
                 var own = isOfActingTenant ? all.as(account(), asked) : all.asTenantManager(account(), asked);
                 var part = isOfActingTenant ? own.part() : Optional.<TenantPart>empty();
                 CompletionStage<Reply> performed;

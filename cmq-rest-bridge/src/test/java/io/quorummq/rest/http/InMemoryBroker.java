@@ -311,7 +311,8 @@ final class InMemoryBroker implements Broker {
     }
 
     @Override
-    public CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait, Duration visibility) {
+    public CompletableFuture<List<Delivery>> receive(
+            QueueRecord queue, int max, Duration wait, Duration visibility, boolean limitsAttempts) {
         synchronized (this) {
             var stored = stored(queue);
             var found = lease(stored, max, visibility);

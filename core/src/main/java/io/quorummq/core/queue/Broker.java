@@ -261,8 +261,17 @@ public interface Broker {
      *
      * <p>Cancel the future when the caller has disconnected. A message whose lease has not been recorded yet then
      * returns to the queue without counting as received.
+     *
+     * @param limitsAttempts whether {@code max-delivery-attempts} applies when the leases end. A queue's dead-letter
+     *     policy always applies, and replaces that setting.
      */
-    CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait, Duration visibility);
+    CompletableFuture<List<Delivery>> receive(
+            QueueRecord queue, int max, Duration wait, Duration visibility, boolean limitsAttempts);
+
+    /** Receives messages as CMQ does, so that only the queue's policy limits their attempts. */
+    default CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait, Duration visibility) {
+        return receive(queue, max, wait, visibility, false);
+    }
 
     /** Receives messages with the queue's own visibility timeout. */
     default CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait) {

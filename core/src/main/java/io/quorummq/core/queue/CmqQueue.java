@@ -263,7 +263,7 @@ public final class CmqQueue {
             throw CmqError.BATCH_SIZE.because(
                     "numOfMsg", max, "1 to " + queues.limits().batchMessages());
         }
-        return broker.receive(queue, max, wait, visibility);
+        return broker.receive(queue, max, wait, visibility, queues.isNativeRequest());
     }
 
     /** Receives messages with the queue's own visibility timeout. */

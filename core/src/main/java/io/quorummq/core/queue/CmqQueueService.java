@@ -58,7 +58,7 @@ public final class CmqQueueService {
     private final Optional<String> account;
     private final TenantName tenant;
     private final RemoteQueues remote;
-    private final boolean ignoresCase;
+    private final boolean isCmqRequest;
 
     /**
      * Creates the unrestricted view that this process itself uses.
@@ -95,8 +95,8 @@ public final class CmqQueueService {
             Optional<String> account,
             TenantName tenant,
             RemoteQueues remote,
-            boolean ignoresCase) {
-        this.ignoresCase = ignoresCase;
+            boolean isCmqRequest) {
+        this.isCmqRequest = isCmqRequest;
         this.tenant = tenant;
         this.remote = remote;
         this.active = active;
@@ -126,16 +126,23 @@ public final class CmqQueueService {
 
     private CmqQueueService viewOf(String secretId, TenantName acting) {
         return new CmqQueueService(
-                active, limits, directory, changes, Optional.of(secretId), acting, RemoteQueues.NONE, ignoresCase);
+                active, limits, directory, changes, Optional.of(secretId), acting, RemoteQueues.NONE, isCmqRequest);
     }
 
-    /** Returns the same view, in which names must match exactly wherever CMQ ignores their letter case. */
-    public CmqQueueService withExactNames() {
+    /**
+     * Returns the same view for a request of the REST API, a command or the console. Its names must match exactly, and
+     * {@code max-delivery-attempts} applies to its receives.
+     */
+    public CmqQueueService forNativeRequest() {
         return new CmqQueueService(active, limits, directory, changes, account, tenant, remote, false);
     }
 
+    boolean isNativeRequest() {
+        return !isCmqRequest;
+    }
+
     QueueNameResolver names(Broker broker) {
-        return new QueueNameResolver(broker, ignoresCase);
+        return new QueueNameResolver(broker, isCmqRequest);
     }
 
     /** Returns this shard's part of the tenant, or an empty result unless the tenant is on several shards. */
@@ -150,7 +157,7 @@ public final class CmqQueueService {
 
     /** Returns the same caller's view for one request, in which checks also cover the given queues of other shards. */
     public CmqQueueService with(RemoteQueues others) {
-        return new CmqQueueService(active, limits, directory, changes, account, tenant, others, ignoresCase);
+        return new CmqQueueService(active, limits, directory, changes, account, tenant, others, isCmqRequest);
     }
 
     /** Returns the queues of the tenant's other shards, as far as this view covers them. */
@@ -272,7 +279,7 @@ public final class CmqQueueService {
 
             @Override
             public boolean ignoresCase() {
-                return ignoresCase;
+                return isCmqRequest;
             }
 
             @Override
@@ -391,7 +398,7 @@ public final class CmqQueueService {
 
     /** Returns whether sends and receives already use this name for a queue of this shard whose name differs in case. */
     public boolean isAlias(String name) {
-        return ignoresCase && QueueName.isValid(name) && broker().isAlias(new QueueName(tenant, name));
+        return isCmqRequest && QueueName.isValid(name) && broker().isAlias(new QueueName(tenant, name));
     }
 
     private Optional<QueueRecord> findRegular(String exactName) {

@@ -18,7 +18,7 @@ public interface LeaseControl {
 
     /**
      * Ends the leases and makes their messages visible after the delay. The receive still counts, so a message that has
-     * reached the maximum receive count is dead-lettered. Completes with the invalid handles.
+     * used up its attempts is dead-lettered. Completes with the invalid handles.
      */
     CompletionStage<List<ReceiptHandle>> release(List<ReceiptHandle> handles, Duration delay);
 

@@ -12,6 +12,8 @@ package io.quorummq.core.visibility;
  * @param visibleAt when the message becomes visible again
  * @param receiveCount how often the message has been received
  * @param firstReceived when the message was first received
+ * @param limitsAttempts whether {@code max-delivery-attempts} applies when this lease ends. It is not stored, so a lease
+ *     that a restart or failover has interrupted is never the last attempt for that setting.
  */
 public record Lease(
         long recordId,
@@ -20,13 +22,27 @@ public record Lease(
         long handle,
         long visibleAt,
         int receiveCount,
-        long firstReceived) {
+        long firstReceived,
+        boolean limitsAttempts) {
     /** The handle value of a message that is hidden but not owned by a receiver. */
     public static final long NO_HANDLE = -1;
 
+    /** Creates a lease to which only the queue's dead-letter policy applies. */
+    public Lease(
+            long recordId,
+            long messageId,
+            boolean paged,
+            long handle,
+            long visibleAt,
+            int receiveCount,
+            long firstReceived) {
+        this(recordId, messageId, paged, handle, visibleAt, receiveCount, firstReceived, false);
+    }
+
     /** Returns this lease with another handle and deadline. The receive count stays the same. */
     public Lease with(long newHandle, long newVisibleAt) {
-        return new Lease(recordId, messageId, paged, newHandle, newVisibleAt, receiveCount, firstReceived);
+        return new Lease(
+                recordId, messageId, paged, newHandle, newVisibleAt, receiveCount, firstReceived, limitsAttempts);
     }
 
     /** Returns whether the message is hidden at the given time. */

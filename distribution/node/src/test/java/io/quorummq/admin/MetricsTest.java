@@ -268,7 +268,7 @@ final class MetricsTest {
 
         @Override
         public CompletableFuture<List<Delivery>> receive(
-                QueueRecord queue, int max, Duration wait, Duration visibility) {
+                QueueRecord queue, int max, Duration wait, Duration visibility, boolean limitsAttempts) {
             throw new UnsupportedOperationException();
         }
 

@@ -16,6 +16,7 @@ import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.visibility.Lease;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -120,13 +121,16 @@ final class DepartureHandler {
         if (queue instanceof TraceableQueue traced) {
             traced.trace().returned(ref, "by its consumer");
         }
-        var settings = server.getAddressSettingsRepository()
-                .getMatch(queue.getAddress().toString());
+        var settings = settings();
         if (deadLetters.moveDelivered(queue, ref, targetIfExhausted(ref, settings), DeadLetters.exhausted(ref))) {
             return false;
         }
         var isImmediate = DeliveryAttemptTracker.wasOnlyPrefetched(ref) || ignoreDelay || queue.isNonDestructive();
         return queue.scheduleRedelivery(ref, isImmediate ? 0 : backOffMillis(ref, settings));
+    }
+
+    private AddressSettings settings() {
+        return server.getAddressSettingsRepository().getMatch(queue.getAddress().toString());
     }
 
     /** The queue's policy applies if it counts receives, and otherwise {@code max-delivery-attempts}. */
@@ -179,8 +183,11 @@ final class DepartureHandler {
 
     /** Dead-letters a leased message at the request of its receiver, or fails and leaves it to the caller. */
     void rejectLeased(MessageReference ref, String reason) throws Exception {
-        var target = deadLetters.targets().of(queue).orElseThrow(() -> CmqError.NO_DEAD_LETTER_QUEUE.because(
-                "queueName", queue.getName(), "a queue with a dead-letter policy or a dead-letter-address"));
+        var target = deadLetters
+                .targets()
+                .of(queue)
+                .orElseThrow(() -> CmqError.NO_DEAD_LETTER_QUEUE.because(
+                        "queueName", queue.getName(), "a queue with a dead-letter policy or a dead-letter-address"));
         try {
             if (queue.deleteIfCleared(ref, false) || deadLetters.move(queue, ref, target, reason, false)) {
                 return;
@@ -195,8 +202,8 @@ final class DepartureHandler {
     }
 
     /**
-     * Dead-letters or deletes a message that no consumer holds, such as one whose lease has ended, if it exceeds the age or
-     * the receive count of the queue's attributes. The caller has taken the message, and must not hold the monitor.
+     * Dead-letters or deletes a message that no consumer holds, such as one whose lease has ended, if it is too old or
+     * has used up its attempts. The caller has taken the message, and must not hold the monitor.
      *
      * @return false if the caller must return the message to the queue
      */
@@ -216,7 +223,16 @@ final class DepartureHandler {
 
     /** Returns the dead-letter queue if the message's latest lease is its last attempt. */
     Optional<Target> targetAfterLease(MessageReference ref) {
-        return rules.deadLetterByCount(ref).map(Target::queue);
+        var usesSettings = ref.getDeliveryCount() > 0 // A first delivery needs no lookup.
+                && rules.deadLetterTarget().isEmpty()
+                && queue instanceof GateQueue gate
+                && gate.table()
+                        .lease(ref.getMessageID())
+                        .filter(Lease::limitsAttempts)
+                        .isPresent();
+        return usesSettings
+                ? targetIfExhausted(ref, settings())
+                : rules.deadLetterByCount(ref).map(Target::queue);
     }
 
     // --- Expiry ---

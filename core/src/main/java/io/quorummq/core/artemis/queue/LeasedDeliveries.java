@@ -48,11 +48,13 @@ final class LeasedDeliveries {
                 return true;
             }
             var deliveries = new ArrayList<D>();
+            var millis = receive.visibility().toMillis();
+            var limitsAttempts = receive.reading().limitsAttempts();
             for (var i = 0; i < fitting.size(); i++) {
                 var ref = fitting.get(i);
                 queue.groups().markInFlight(ref); // Ordering may have been switched on since the message was taken.
                 var isLast = i == fitting.size() - 1;
-                var lease = queue.leases().grant(ref, receive.visibility().toMillis(), isLast, operation.completion());
+                var lease = queue.leases().grant(ref, millis, limitsAttempts, isLast, operation.completion());
                 unleased.remove();
                 queue.purger().deleteLeasedIfCleared(ref);
                 read(receive.reading(), ref, lease).ifPresent(deliveries::add);

@@ -46,6 +46,11 @@ public interface ReceivedMessageReader<D> {
         return false;
     }
 
+    /** Returns whether the request's leases {@linkplain Lease#limitsAttempts limit the attempts}. */
+    default boolean limitsAttempts() {
+        return false;
+    }
+
     /** Converts the message after the given lease has been granted for it. */
     D read(MessageReference ref, Lease lease);
 }

@@ -508,7 +508,8 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
-    public CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait, Duration visibility) {
+    public CompletableFuture<List<Delivery>> receive(
+            QueueRecord queue, int max, Duration wait, Duration visibility, boolean limitsAttempts) {
         var gate = gate(queue.name());
         if (gate.leases().areFull()) {
             throw CmqError.TOO_MANY_INACTIVE.because("queueName", queue.name());
@@ -518,7 +519,7 @@ public final class ArtemisBroker implements Broker {
                 .tenant()
                 .countWhileWaiting(
                         wait,
-                        () -> new ReservingReader(gate, ConversionMemory.ofThisProcess())
+                        () -> new ReservingReader(gate, ConversionMemory.ofThisProcess(), limitsAttempts)
                                 .receive(max, wait, visibility));
     }
 

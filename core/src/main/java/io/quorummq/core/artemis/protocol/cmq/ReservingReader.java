@@ -20,14 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class ReservingReader implements ReceivedMessageReader<Delivery> {
     private final GateQueue queue;
     private final ConversionMemory memory;
+    private final boolean limitsAttempts;
     private final List<ConversionMemory.Reservation> used = new ArrayList<>();
     private ConversionMemory.@Nullable Reservation next;
     private boolean isRewinding;
     private boolean isClosed;
 
-    ReservingReader(GateQueue queue, ConversionMemory memory) {
+    ReservingReader(GateQueue queue, ConversionMemory memory, boolean limitsAttempts) {
         this.queue = queue;
         this.memory = memory;
+        this.limitsAttempts = limitsAttempts;
     }
 
     CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility) {
@@ -50,6 +52,11 @@ final class ReservingReader implements ReceivedMessageReader<Delivery> {
     @Override
     public boolean needsOrderedGroups() {
         return true;
+    }
+
+    @Override
+    public boolean limitsAttempts() {
+        return limitsAttempts;
     }
 
     @Override

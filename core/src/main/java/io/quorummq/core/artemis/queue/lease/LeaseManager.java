@@ -65,7 +65,8 @@ public final class LeaseManager {
      *
      * @param sync whether the caller waits for this record; true for the last record of a batch
      */
-    public Lease grant(MessageReference ref, long visibilityMillis, boolean sync, IOCompletion completion)
+    public Lease grant(
+            MessageReference ref, long visibilityMillis, boolean limitsAttempts, boolean sync, IOCompletion completion)
             throws Exception {
         var now = gate.now();
         var known = table.lease(ref.getMessageID());
@@ -76,7 +77,8 @@ public final class LeaseManager {
                 newHandle(),
                 now + visibilityMillis,
                 ref.getDeliveryCount() + 1,
-                known.map(Lease::firstReceived).filter(first -> first > 0).orElse(now));
+                known.map(Lease::firstReceived).filter(first -> first > 0).orElse(now),
+                limitsAttempts);
         // Store first, because the message returns to the queue if this throws.
         journal.store(queue.getID(), lease, known.isEmpty(), sync, completion);
         ref.incrementDeliveryCount();

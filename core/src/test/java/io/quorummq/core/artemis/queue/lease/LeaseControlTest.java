@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
@@ -62,6 +63,7 @@ class LeaseControlTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration WAIT = Duration.ofSeconds(15);
+    private static final String TWO_ATTEMPTS = "<max-delivery-attempts>2</max-delivery-attempts>";
 
     private final OffsetClock clock = new OffsetClock(InstantSource.system());
     private TestEngine engine;
@@ -211,13 +213,81 @@ class LeaseControlTest {
         assertThat(receive(1)).extracting(Delivery::body).containsExactly("second");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", TestEngine.PAGING})
+    void nativeReceiverHasMaxDeliveryAttemptsHoweverItsLastLeaseEnds(String addressSettings) {
+        start(addressSettings + TWO_ATTEMPTS, Map.of());
+        engine.create(visibility(600));
+        engine.send("released", "delayed", "distant", "expired", "deleted");
+        now(leases().release(handles(receiveNatively("orders", 5), 0, 1, 2, 3, 4), Duration.ZERO));
+        var last = receiveNatively("orders", 5);
+
+        now(leases().release(handles(last, 0), Duration.ZERO));
+        now(leases().release(handles(last, 1), MINUTE));
+        now(leases().release(handles(last, 2), HOUR));
+        now(leases().extend(handles(last, 3), MINUTE));
+        engine.delete("orders", last.get(4));
+        assertThat(engine.gate().evictor().deadLettered()).isEqualTo(3);
+        advance(MINUTE.multipliedBy(2));
+
+        assertThat(receiveNatively("DLQ", 4))
+                .allMatch(
+                        letter -> letter.deadLetter().equals(Optional.of(new DeadLetter("orders", "received 2 times"))))
+                .extracting(Delivery::body)
+                .containsExactlyInAnyOrder("released", "delayed", "distant", "expired");
+        await().until(() -> engine.gate().getMessageCount() == 0);
+    }
+
     @Test
-    void messageRemainsLeasedIfItCannotBeDeadLettered() {
-        start("<max-size-bytes>100000</max-size-bytes><address-full-policy>FAIL</address-full-policy>", Map.of());
+    void maxDeliveryAttemptsSparesDeadLettersAndQueuesWithAPolicy() {
+        start(TWO_ATTEMPTS, Map.of());
+        now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
+        now(engine.broker()
+                .create(new QueueName("counted"), visibility(600, new DeadLetterPolicy.ByReceiveCount(DEAD, 9))));
+        now(engine.broker().create(new QueueName("aging"), visibility(600, new DeadLetterPolicy.ByAge(DEAD, HOUR))));
+
+        for (var queue : List.of("DLQ", "counted", "aging")) {
+            engine.sendTo(queue, "stays", Duration.ZERO);
+            failNatively(queue);
+            failNatively(queue);
+
+            assertThat(failNatively(queue).receiveCount()).as(queue).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void groupContinuesAfterTheLastAttemptWhichIsNeitherOfCmqNorInterruptedByARestart() {
+        start(TWO_ATTEMPTS, Map.of());
+        engine.create(enabled(QueueAttribute.ORDERED_GROUPS, visibility(600)));
+        var group = MessageMetadata.builder().groupId("a").build();
+        for (var body : List.of("first", "second")) {
+            now(engine.broker().send(engine.orders(), List.of(new NewMessage(body, false, Duration.ZERO, group))));
+        }
+
+        failNatively("orders");
+        now(leases().release(handles(receive(1), 0), Duration.ZERO));
+        receiveNatively("orders", 1);
+        engine.restart();
+        advance(HOUR.plus(MINUTE));
+        assertThat(failNatively("orders").receiveCount()).isEqualTo(4);
+
+        assertThat(engine.take("DLQ", 1)).containsExactly("first");
+        assertThat(receive(1)).extracting(Delivery::body).containsExactly("second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FAIL", "DROP"})
+    void messageStaysIfItCannotBeDeadLettered(String policy) {
+        start(
+                TWO_ATTEMPTS + "<max-size-bytes>100000</max-size-bytes><address-full-policy>" + policy
+                        + "</address-full-policy>",
+                Map.of());
         engine.create(visibility(600));
         engine.sendTo("DLQ", "x".repeat(64_000), Duration.ZERO);
         engine.sendTo("DLQ", "x".repeat(64_000), Duration.ZERO);
         engine.send("stays");
+        failNatively("orders");
+        failNatively("orders");
         var held = receive(1).get(0);
         var letter = engine.receiveFrom("DLQ", 1, WAIT).get(0);
 
@@ -383,10 +453,26 @@ class LeaseControlTest {
         engine.engine().catchUp();
     }
 
+    /** Receives the next message as the REST API does, and releases it. */
+    private Delivery failNatively(String queue) {
+        var held = receiveNatively(queue, 1);
+        assertThat(now(engine.broker().leases(engine.find(queue)).release(handles(held, 0), Duration.ZERO)))
+                .isEmpty();
+        return held.get(0);
+    }
+
+    private List<Delivery> receiveNatively(String queue, int messages) {
+        return receive(messages, max -> now(engine.broker().receive(engine.find(queue), max, WAIT, HOUR, true)));
+    }
+
     private List<Delivery> receive(int messages) {
+        return receive(messages, max -> engine.receive(max, WAIT));
+    }
+
+    private static List<Delivery> receive(int messages, IntFunction<List<Delivery>> batches) {
         var all = new ArrayList<Delivery>();
         while (all.size() < messages) {
-            var received = engine.receive(Math.min(16, messages - all.size()), WAIT);
+            var received = batches.apply(Math.min(16, messages - all.size()));
             assertThat(received).as("after %d messages", all.size()).isNotEmpty();
             all.addAll(received);
         }

@@ -157,12 +157,18 @@ final class ProxyFeed {
 
     /** While the memory is used up, a consumer gets one message at a time. */
     private void grant(RemoteConsumer target, boolean isExact) {
-        var output = ConnectionOutput.of(client.connection().getTransportConnection());
-        isStalled = isStalled && output != null && !output.admits(target, 0, whenWritable);
+        isStalled = isStalled && !isWritable(target);
         var wanted = isStalled
                 ? ClientCredit.NONE
                 : target.credit().minus(waiting.size(), waitingBytes, memory.isFull() ? ONE_MESSAGE : WINDOW);
         attachments.all().forEach(attachment -> attachment.grant(wanted, isExact));
+    }
+
+    /** Checks what a delivery checks. A suspended AMQP connection is unwritable although its output has room. */
+    private boolean isWritable(RemoteConsumer target) {
+        var transport = client.connection().getTransportConnection();
+        var output = ConnectionOutput.of(transport);
+        return (output == null || output.admits(target, 0, whenWritable)) && transport.isWritable(whenWritable);
     }
 
     /** Takes the messages from a client that has stopped reading, so that their memory serves the other consumers. */

@@ -5,6 +5,7 @@ import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventu
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.LinkedShards;
@@ -19,11 +20,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,6 +161,13 @@ final class SilentShardTest {
     void subscriberThatStopsReadingHoldsNoMemoryAndMissesNothing() throws Exception {
         var count = 300;
         shards.shard(1).create("far", QueueAttributes.DEFAULT);
+        var ownerDeliveries = new AtomicInteger();
+        shards.shard(1).server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
+            @Override
+            public void afterDeliver(ServerConsumer consumer, MessageReference ref) {
+                ownerDeliveries.incrementAndGet();
+            }
+        });
         try (var connection = shards.shard(0).amqp()) {
             var session = connection.createSession();
             var consumer = session.createConsumer(session.createQueue("far"));
@@ -169,6 +181,7 @@ final class SilentShardTest {
                     .getChannel()
                     .unsafe()
                     .outboundBuffer();
+            // The socket stays empty, as it does while an unsubscribe waits for another shard.
             socket.setUserDefinedWritability(1, false);
             eventually(() -> assertThat(
                             shards.shard(0).server().getRemotingService().getConnections())
@@ -176,10 +189,14 @@ final class SilentShardTest {
             var bodies = ForwardingShards.numbered("m", count);
             bodies.forEach(body -> shards.shard(1).sendTo("far", body, Duration.ZERO));
 
-            eventually(() ->
-                    assertThat(shards.shard(1).gate("far").getDeliveringCount()).isZero());
-            eventually(() ->
-                    assertThat(shards.shard(0).engine().remote().transitBytes()).isZero());
+            eventually(() -> assertThat(ownerDeliveries).hasPositiveValue());
+            // Both are also zero for a moment if the messages are recalled and requested again.
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(10))
+                    .during(Duration.ofMillis(200))
+                    .until(() -> shards.shard(1).gate("far").getDeliveringCount() == 0
+                            && shards.shard(0).engine().remote().transitBytes() == 0);
+            assertThat(ownerDeliveries).hasValueLessThanOrEqualTo(count);
             socket.setUserDefinedWritability(1, true);
 
             assertThat(texts(consumer, count)).isEqualTo(bodies);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.Channel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
@@ -15,10 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerSession;
@@ -95,6 +100,55 @@ class BrokerLinksTest {
 
             assertThat(engine.counts("orders").delayed()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void mirrorStreamsALargeMessageNoFasterThanItsTargetReads(@TempDir Path nearHome, @TempDir Path farHome)
+            throws Exception {
+        var mirror = """
+                <broker-connections>
+                  <amqp-connection uri="tcp://127.0.0.1:%d?tcpSendBufferSize=32768" name="far" user="%s" password="%s">
+                    <mirror/>
+                  </amqp-connection>
+                </broker-connections>
+                """;
+        var login = TestEngine.CREDENTIAL;
+        var body = IntStream.range(0, 300_000).mapToObj(Integer::toString).collect(Collectors.joining());
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var network = new TcpProxy(far.port());
+                var near = TestEngine.withBrokerXml(
+                        nearHome,
+                        file -> file.replace(
+                                "<addresses>",
+                                mirror.formatted(network.port(), login.secretId(), login.secretKey()) + QUEUES))) {
+            near.sendTo("inbox", "connected", Duration.ZERO);
+            assertThat(far.take("inbox", 1)).containsExactly("connected");
+            var link = near.server().getRemotingService().getConnections().iterator().next();
+            var channel = ((NettyConnection) link.getTransportConnection()).getChannel();
+
+            try (var nearClients = new ProtocolTestClients(near);
+                    var farClients = new ProtocolTestClients(far)) {
+                for (var protocol : List.of(Protocol.AMQP, Protocol.CORE)) {
+                    network.pause();
+                    nearClients.send(protocol, "inbox", body);
+
+                    assertThat(await().until(() -> unsentBytes(channel), bytes -> bytes > 0))
+                            .isLessThan(512 << 10);
+                    await().until(() -> near.used(ResourceLimit.UNSENT_BYTES) > 0);
+                    network.resume();
+                    await().until(() -> far.gate("inbox").getMessageCount() == 1);
+                    assertThat(farClients.receive(protocol, "inbox").equals(body)).isTrue();
+                    await().until(() -> far.gate("inbox").getMessageCount() == 0);
+                }
+            }
+        }
+    }
+
+    /** Reads the size on the event loop, so that it is not in the middle of a write. */
+    private static long unsentBytes(Channel channel) throws Exception {
+        return channel.eventLoop()
+                .submit(() -> channel.unsafe().outboundBuffer().totalPendingWriteBytes())
+                .get();
     }
 
     @Test

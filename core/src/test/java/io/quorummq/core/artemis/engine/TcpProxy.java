@@ -3,9 +3,11 @@ package io.quorummq.core.artemis.engine;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -13,13 +15,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * the client had been killed.
  */
 public final class TcpProxy implements AutoCloseable {
+    private static final int RECEIVE_BUFFER_BYTES = 128 << 10;
+
     private final int target;
     private final ServerSocket entrance;
     private final List<Socket> ends = new CopyOnWriteArrayList<>();
+    private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
     public TcpProxy(int target) throws IOException {
         this.target = target;
-        this.entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        this.entrance = new ServerSocket();
+        entrance.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
+        entrance.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         start(this::accept);
     }
 
@@ -36,13 +43,31 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
+    /** Stops reading from the clients. The proxy's sockets still take a few hundred kilobytes. */
+    public void pause() {
+        resumed = new CompletableFuture<>();
+    }
+
+    public void resume() {
+        resumed.complete(null);
+    }
+
     private void accept() throws IOException {
         while (true) {
             var client = entrance.accept();
             var engine = new Socket(InetAddress.getLoopbackAddress(), target);
             ends.addAll(List.of(client, engine));
-            start(() -> client.getInputStream().transferTo(engine.getOutputStream()));
+            start(() -> forward(client, engine));
             start(() -> engine.getInputStream().transferTo(client.getOutputStream()));
+        }
+    }
+
+    private void forward(Socket client, Socket engine) throws IOException {
+        var input = client.getInputStream();
+        var buffer = new byte[8 << 10];
+        for (var length = input.read(buffer); length >= 0; length = input.read(buffer)) {
+            resumed.join();
+            engine.getOutputStream().write(buffer, 0, length);
         }
     }
 
@@ -60,6 +85,7 @@ public final class TcpProxy implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        resume();
         entrance.close();
         for (var end : ends) {
             end.close();

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.remoting.Connection;
 import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
@@ -96,6 +97,10 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
             return earlier;
         }
         channel.pipeline().addFirst(created);
+        if (connection instanceof ActiveMQProtonRemotingConnection amqp
+                && amqp.getAmqpConnection().isBrokerConnection()) {
+            channel.pipeline().addFirst(new OutgoingWritability(netty));
+        }
         var unused = channel.closeFuture().addListener(closed -> created.measure());
         return created;
     }

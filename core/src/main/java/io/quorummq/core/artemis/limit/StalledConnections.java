@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.netty.util.AttributeKey;
+import io.quorummq.core.artemis.message.convert.DeliveryMemory;
 import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import io.quorummq.core.limit.ResourceLimit;
 import io.quorummq.core.limit.ResourceLimits;
@@ -77,16 +78,19 @@ public final class StalledConnections implements ActiveMQServerConnectionPlugin 
         return largestBacklogBytes.get();
     }
 
-    private void checkBacklogs() {
+    /** Leaves out the consumers that wait for the broker's memory, because they have not caused their backlog. */
+    synchronized void checkBacklogs() {
         var earlier = samples;
         var current = new HashMap<ConnectionOutput, Sample>();
         for (var session : server.getSessions()) {
             var output = ConnectionOutput.of(session.getRemotingConnection().getTransportConnection());
-            if (output == null) {
+            if (output == null || output.isMemoryAwaited()) {
                 continue;
             }
             for (var consumer : session.getServerConsumers()) {
-                if (!consumer.isBrowseOnly() && endsWithItsConsumers(consumer.getQueue(), output)) {
+                if (!consumer.isBrowseOnly()
+                        && endsWithItsConsumers(consumer.getQueue(), output)
+                        && !DeliveryMemory.isInLineForConversion(consumer)) {
                     current.computeIfAbsent(output, first -> new Sample(first.progress(), new HashMap<>()))
                             .backlogs()
                             .computeIfAbsent(consumer.getQueue(), StalledConnections::measure);

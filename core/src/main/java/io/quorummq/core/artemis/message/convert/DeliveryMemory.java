@@ -131,6 +131,13 @@ public record DeliveryMemory(
         }
     }
 
+    /** Returns whether the consumer's next conversion waits for memory that others hold. */
+    public static boolean isInLineForConversion(ServerConsumer consumer) {
+        return DeliveryReservation.of(consumer)
+                .filter(DeliveryReservation::isInLine)
+                .isPresent();
+    }
+
     /** Returns whether a message for this consumer waits for memory. */
     public static boolean isAwaitedBy(ServerConsumer consumer) {
         return DeliveryReservation.of(consumer)

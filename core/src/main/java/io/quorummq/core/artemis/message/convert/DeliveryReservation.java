@@ -112,6 +112,10 @@ final class DeliveryReservation {
         return isAwaited;
     }
 
+    boolean isInLine() {
+        return state.get() == State.UNUSED && !reserved.isHeld();
+    }
+
     boolean withdrawIfBelow(long bytes) {
         var isWithdrawn = reserved.bytes() < bytes && state.compareAndSet(State.UNUSED, State.RELEASED);
         if (isWithdrawn) {

@@ -62,10 +62,11 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
     private final Set<ReadyListener> denied = ConcurrentHashMap.newKeySet();
 
     @SuppressWarnings("UnnecessaryLambda") // The memory keeps one entry for each instance.
-    private final Runnable resumeLater = () -> execute(this::resumeDenied);
+    private final Runnable resumeLater = () -> execute(this::onMemoryAvailable);
 
     private volatile Executor protocolWrites = Runnable::run;
     private volatile boolean isSocketFull;
+    private volatile boolean isMemoryAwaited;
 
     // These fields are confined to the event loop.
     private final List<ReservedDelivery> reserved = new ArrayList<>();
@@ -124,8 +125,9 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
         }
         denied.add(retry);
         if (!hasMemory(bytes)) {
-            // A stalled connection does not compete for the memory. It is resumed when its socket has drained.
-            if (!isSocketFull) {
+            // A stalled connection does not compete for the memory. It is resumed when its data has drained.
+            if (!isSocketFull && !amqp.isBehind(consumer)) {
+                isMemoryAwaited = true;
                 memory.whenAvailable(resumeLater);
             }
             return false;
@@ -189,7 +191,15 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
         return account.stalledFor();
     }
 
-    /** Returns a number that changes while the client is reading a large message, or data that had to wait for it. */
+    /** Returns whether the client could take a message that was denied because the memory is full. */
+    public boolean isMemoryAwaited() {
+        return isMemoryAwaited;
+    }
+
+    /**
+     * Returns a number that changes while the client is reading a large message or data that had to wait for it, and whenever
+     * its wait for the memory ends.
+     */
     public long progress() {
         return progress.get();
     }
@@ -328,6 +338,12 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
     private void onProgress() {
         progress.incrementAndGet();
         account.stopWaiting();
+    }
+
+    private void onMemoryAvailable() {
+        progress.incrementAndGet();
+        isMemoryAwaited = false;
+        resumeDenied();
     }
 
     private void resumeDenied() {

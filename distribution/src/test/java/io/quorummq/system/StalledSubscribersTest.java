@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that consumers which stop reading hold little memory, disturb no others, and are closed only above a limit. */
+@Tag("slow")
 final class StalledSubscribersTest {
     private static final int UNSENT_BYTES_MAX = 2 << 20;
     private static final int BACKLOG_BYTES_MAX = 8 << 20;
@@ -87,7 +89,8 @@ final class StalledSubscribersTest {
             client.close();
         }
         await().until(() -> usage(ResourceLimit.UNSENT_BYTES).used() == 0
-                && usage(ResourceLimit.LINKS).used() == 0);
+                && usage(ResourceLimit.LINKS).used() == 0
+                && usage(ResourceLimit.CONNECTIONS).used() == 0);
     }
 
     @AfterAll

@@ -123,7 +123,11 @@ class BrokerLinksTest {
                                 mirror.formatted(network.port(), login.secretId(), login.secretKey()) + QUEUES))) {
             near.sendTo("inbox", "connected", Duration.ZERO);
             assertThat(far.take("inbox", 1)).containsExactly("connected");
-            var link = near.server().getRemotingService().getConnections().iterator().next();
+            var link = near.server()
+                    .getRemotingService()
+                    .getConnections()
+                    .iterator()
+                    .next();
             var channel = ((NettyConnection) link.getTransportConnection()).getChannel();
 
             try (var nearClients = new ProtocolTestClients(near);
@@ -137,7 +141,8 @@ class BrokerLinksTest {
                     await().until(() -> near.used(ResourceLimit.UNSENT_BYTES) > 0);
                     network.resume();
                     await().until(() -> far.gate("inbox").getMessageCount() == 1);
-                    assertThat(farClients.receive(protocol, "inbox").equals(body)).isTrue();
+                    assertThat(farClients.receive(protocol, "inbox").equals(body))
+                            .isTrue();
                     await().until(() -> far.gate("inbox").getMessageCount() == 0);
                 }
             }
@@ -350,7 +355,7 @@ class BrokerLinksTest {
 
             await().until(() -> attempts.get() >= 24 && far.gate("DLQ").getMessageCount() >= 3);
             assertThat(far.gate("DLQ").getMessageCount()).isBetween(3L, 4L);
-            assertThat(near.gate("outbox").getMessageCount()).isEqualTo(4);
+            await().until(() -> near.gate("outbox").getMessageCount() == 4);
         }
     }
 

@@ -180,7 +180,8 @@ final class GatewayRelayTest {
                 var second = new GatewayClient(gateway, "all");
                 var toSecond = accept(second)) {
             var firstWrite = writeAndClose(toFirst, bytes);
-            await().during(Duration.ofMillis(300)).until(() -> gateway.bufferedBytes() > 0);
+            // TCP accepts a little more after its first probes of a closed window, which would restart the stall.
+            await().during(Duration.ofSeconds(1)).until(() -> gateway.bufferedBytes() > 0);
             cluster.advance(SocketMemory.STALL_MIN);
 
             var secondWrite = writeAndClose(toSecond, bytes);

@@ -113,12 +113,12 @@ public final class WholeBodiesTest {
     void acknowledgementTakesEffectOnlyWhenTheBodyHasBeenSent() throws Exception {
         try (var connection = engine.core()) {
             var body = send(connection, STREAMED_BYTES);
-            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
             var message = receive(session, "files");
             var queue = engine.gate("files");
             var acknowledged = queue.getMessagesAcknowledged();
 
-            message.acknowledge();
+            session.commit();
 
             // A new leader would therefore still have the message.
             assertThat(queue.getMessagesAcknowledged()).isEqualTo(acknowledged);

@@ -11,6 +11,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.credential.KeyVerifier;
 import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.queues.TestNode;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class KeysTest {
                 .isEmpty();
         assertThat(logsIn("hidden", key)).isTrue();
         var verifier = shell.out("credential list --keys").replaceAll("(?s).*hidden (\\S+).*", "$1");
-        assertThat(verifier).startsWith("SCRAM-SHA-256$4096:");
+        assertThat(KeyVerifier.of(verifier)).isPresent();
         assertThat(logsIn("hidden", verifier)).isFalse();
         var scram = "amqp://127.0.0.1:" + node.port(Port.AMQP) + "?amqp.saslMechanisms=SCRAM-SHA-256";
         new JmsConnectionFactory(scram).createContext("hidden", key).close();

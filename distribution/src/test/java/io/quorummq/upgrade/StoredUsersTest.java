@@ -31,7 +31,7 @@ final class StoredUsersTest {
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(cluster.homes().get(0).credentials())
                             .content()
-                            .contains("AKIDreader keyOfTheCustomReader", "\nshort-key SCRAM-SHA-256$")
+                            .contains("AKIDreader keyOfTheCustomReader", "\nshort-key ENC(4096:")
                             .doesNotContain(
                                     "keyOfTheAdministrator", "olderKeyOfTheRotatedUser", "passwordOfTheImported"));
             // The migration runs once, so its result has to be stored.

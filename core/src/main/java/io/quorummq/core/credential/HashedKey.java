@@ -38,10 +38,11 @@ public final class HashedKey {
         return key.startsWith(PREFIX) && of(key).isPresent();
     }
 
-    /** Parses a stored key as a hash, or returns an empty result if it is not one. */
+    /** Parses a stored key as a hash, or returns an empty result if it is plain text or a {@link KeyVerifier}. */
     public static Optional<HashedKey> of(String key) {
         var form = FORM.matcher(key);
         return form.matches()
+                        && KeyVerifier.of(key).isEmpty()
                         && form.group(2).length() % 2 == 0
                         && form.group(3).length() % 2 == 0
                 ? Optional.of(new HashedKey(

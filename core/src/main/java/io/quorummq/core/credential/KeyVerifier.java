@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -16,14 +17,18 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The SCRAM-SHA-256 verifier of a key, in the format of RFC 5803. It can verify a password and a SCRAM exchange, but
- * nobody can log in or sign with it. Both keys are in Base64.
+ * The SCRAM-SHA-256 verifier of a key. It can verify a password and a SCRAM exchange, but nobody can log in or sign with
+ * it. Both keys are in Base64.
+ *
+ * <p>It is stored in the syntax of a {@link HashedKey}, with a marker before the salt. Earlier releases take that for a hash
+ * that no password matches, whereas they would accept a text of any other form as the password itself.
  */
 public record KeyVerifier(Salt salt, String storedKey, String serverKey) {
-    private static final String PREFIX = "SCRAM-SHA-256$";
-    private static final String HASH = "([A-Za-z0-9+/]{43}=)";
-    private static final Pattern FORM =
-            Pattern.compile(Pattern.quote(PREFIX) + "([1-9]\\d{3,4}):([A-Za-z0-9+/]{22}==)\\$" + HASH + ":" + HASH);
+    private static final HexFormat HEX = HexFormat.of();
+    private static final String PREFIX = "ENC(";
+    private static final String MARKER = HEX.formatHex("SCRAM-SHA-256".getBytes(US_ASCII));
+    private static final Pattern FORM = Pattern.compile(
+            Pattern.quote(PREFIX) + "([1-9]\\d{3,4}):" + MARKER + "([0-9a-f]{32}):([0-9a-f]{64})([0-9a-f]{64})\\)");
     private static final String HMAC = "HmacSHA256";
     private static final int HASH_BITS = 256;
 
@@ -57,7 +62,9 @@ public record KeyVerifier(Salt salt, String storedKey, String serverKey) {
         var form = FORM.matcher(stored);
         return form.matches()
                 ? Optional.of(new KeyVerifier(
-                        new Salt(Integer.parseInt(form.group(1)), form.group(2)), form.group(3), form.group(4)))
+                        new Salt(Integer.parseInt(form.group(1)), fromHex(form.group(2))),
+                        fromHex(form.group(3)),
+                        fromHex(form.group(4))))
                 : Optional.empty();
     }
 
@@ -87,13 +94,22 @@ public record KeyVerifier(Salt salt, String storedKey, String serverKey) {
 
     /** Returns the stored form. */
     public String text() {
-        return PREFIX + salt.iterations() + ":" + salt.value() + "$" + storedKey + ":" + serverKey;
+        return PREFIX + salt.iterations() + ":" + MARKER + toHex(salt.value()) + ":" + toHex(storedKey)
+                + toHex(serverKey) + ")";
     }
 
     /** Omits the hashes, with which a key could be guessed offline. */
     @Override
     public String toString() {
         return "KeyVerifier";
+    }
+
+    private static String fromHex(String hex) {
+        return encode(HEX.parseHex(hex));
+    }
+
+    private static String toHex(String base64) {
+        return HEX.formatHex(Base64.getDecoder().decode(base64));
     }
 
     private static String encode(byte[] bytes) {

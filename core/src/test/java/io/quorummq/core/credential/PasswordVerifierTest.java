@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Test;
 
 final class PasswordVerifierTest {
     /** The verifier of the password "pencil" in the example of RFC 7677. */
-    private static final String PENCIL = "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ=="
-            + "$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=";
+    private static final String PENCIL = "ENC(4096:534352414d2d5348412d323536" + "5b6d99689d12358eeca04b141236fa81:"
+            + "586e5df283e6dceb5c3e791d8b8528ec191e664045ce971792e2e6b5bb13e2a6"
+            + "c1f3cbc1c13a9d35a14c0990eed97629ea225863e566a4314ab99f3f00e5d9d5)";
 
     private static final List<String> KEYS = List.of(PENCIL);
 
@@ -18,10 +19,19 @@ final class PasswordVerifierTest {
     private final PasswordVerifier passwords = new PasswordVerifier(random);
 
     @Test
-    void verifierHasTheStandardFormat() {
-        var salt = KeyVerifier.of(PENCIL).orElseThrow().salt();
+    void verifierHasTheValuesOfTheStandard() {
+        var verifier = KeyVerifier.derive("pencil", new KeyVerifier.Salt(4096, "W22ZaJ0SNY7soEsUEjb6gQ=="));
 
-        assertThat(KeyVerifier.derive("pencil", salt).text()).isEqualTo(PENCIL);
+        assertThat(verifier.storedKey()).isEqualTo("WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=");
+        assertThat(verifier.serverKey()).isEqualTo("wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=");
+        assertThat(verifier.text()).isEqualTo(PENCIL);
+        assertThat(KeyVerifier.of(PENCIL)).contains(verifier);
+    }
+
+    @Test
+    void verifiersAndImportedHashesAreToldApart() {
+        assertThat(HashedKey.isHashed(PENCIL)).isFalse();
+        assertThat(KeyVerifier.of(HashedKey.hashPassword("pencil", random))).isEmpty();
     }
 
     @Test

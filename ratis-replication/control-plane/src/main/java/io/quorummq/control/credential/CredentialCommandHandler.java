@@ -164,7 +164,7 @@ public final class CredentialCommandHandler implements NodeService {
         return level.allows(FeatureLevel.KEY_VERIFIERS) ? StoredKeys.withVerifiers(credential, random) : credential;
     }
 
-    /** A node of an earlier version would accept the verifier itself as the password. */
+    /** A node of an earlier version would reject every login with that key. */
     private void requireLevelForKey(@Nullable String key) throws PeerRejectedException {
         if (key != null && KeyVerifier.of(key).isPresent()) {
             requireLevel(FeatureLevel.KEY_VERIFIERS, "a key in the form of a verifier requires");

@@ -20,6 +20,7 @@ final class ServerNotReadyLogFilter extends AbstractFilter {
 
     @Override
     public Result filter(LogEvent event) {
-        return CauseChain.contains(event.getThrown(), ServerNotReadyException.class) ? Result.DENY : Result.NEUTRAL;
+        var thrown = SingleLineEventFactory.originalThrown(event);
+        return CauseChain.contains(thrown, ServerNotReadyException.class) ? Result.DENY : Result.NEUTRAL;
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.watchdog;
 
+import io.quorummq.replication.peer.ClusterIds;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -90,7 +91,7 @@ final class ThreadSampler implements JvmThreads {
         return threads.values().stream()
                 .filter(thread -> isWatched.test(thread) && StackFrames.isInProduct(thread))
                 .filter(thread -> waitsForever(thread, threads))
-                .map(ThreadInfo::getThreadName)
+                .map(thread -> ClusterIds.shortenedIn(thread.getThreadName()))
                 .sorted()
                 .toList();
     }
@@ -130,7 +131,7 @@ final class ThreadSampler implements JvmThreads {
             }
             text.append('\n');
         }
-        return text.toString();
+        return ClusterIds.shortenedIn(text.toString());
     }
 
     private static Map<Long, ThreadInfo> byId(@Nullable ThreadInfo[] threads) {

@@ -12,8 +12,7 @@ public final class ClusterIds {
     private static final int SHOWN_CHARACTERS = 8;
 
     /** Matches a UUID unless it is part of a path. No file is named after a cluster or a member. */
-    private static final Pattern ID =
-            Pattern.compile("(?<!/)(\\p{XDigit}{8})(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    private static final Pattern ID = Pattern.compile("(?<!/)(\\p{XDigit}{8})(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private ClusterIds() {}
 

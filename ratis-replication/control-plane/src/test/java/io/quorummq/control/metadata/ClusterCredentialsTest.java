@@ -127,6 +127,17 @@ final class ClusterCredentialsTest {
     }
 
     @Test
+    void localCopyHasNoRolesWhileTheFirstReleaseCanReturn() throws IOException {
+        var text = "old key\n";
+        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1).text()))
+                .join();
+        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)).join();
+
+        assertThat(credentials.find("old").orElseThrow().isAdministrator()).isTrue();
+        assertThat(directory.resolve("credential")).hasContent(text);
+    }
+
+    @Test
     void importsUsersWithoutReplacingExistingCredentials() throws IOException {
         becomeLeader(ADMIN, ORDERS);
 

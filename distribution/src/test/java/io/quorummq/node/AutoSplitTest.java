@@ -25,7 +25,7 @@ final class AutoSplitTest {
     private static final List<String> CONSUMED = List.of("q10", "q49");
 
     @Test
-    void aTenantWithTooManyQueuesIsDividedOnceItIsSpreadAndAConsumerKeepsItsQueues(@TempDir Path directory)
+    void aShardWithTooManyQueuesIsSplitOnceATenantIsSpreadAndAnOperatorKeepsAllQueues(@TempDir Path directory)
             throws Exception {
         try (var cluster = new ShardedCluster(directory, NODES.length, 1)) {
             for (var node : NODES) {
@@ -37,6 +37,7 @@ final class AutoSplitTest {
             cluster.start(NODES);
             assertThat(cluster.command("cluster", "plan")).contains("automatic splits: on");
             cluster.command("cluster", "maintenance", "1h");
+            createUnusedTenant(cluster);
             send(cluster, IntStream.range(10, 50).mapToObj(n -> "q" + n).toList());
             receive(cluster, CONSUMED);
             send(cluster, CONSUMED);
@@ -56,6 +57,7 @@ final class AutoSplitTest {
                             .contains("\"finished\""));
 
             receive(cluster, CONSUMED);
+            send(cluster, List.of("acme.q0"));
             assertThat(cluster.command("queue", "show", "q10")).containsPattern("(?m)^shard +0$");
             assertThat(cluster.command("queue", "show", "q49")).containsPattern("(?m)^shard +1$");
             assertThat(cluster.metrics(coordinator)).contains("quorummq_auto_splits_total{cause=\"queue_count\"} 1.0");
@@ -71,6 +73,12 @@ final class AutoSplitTest {
             assertThat(cluster.command("cluster", "plan")).endsWith("automatic splits: off\n");
             assertThat(cluster.status().shards()).hasSize(2);
         }
+    }
+
+    /** Creates a tenant that is large enough to move, and that no operator has used over a messaging protocol. */
+    private static void createUnusedTenant(ShardedCluster cluster) {
+        cluster.command("tenant", "create", "acme");
+        IntStream.range(0, 6).forEach(n -> cluster.command("queue", "create", "q" + n, "--tenant", "acme"));
     }
 
     private static String awaitPlan(ShardedCluster cluster, String expected) {

@@ -2,6 +2,7 @@
 package io.quorummq.core.credential;
 
 import io.quorummq.core.tenant.TenantName;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -38,8 +39,8 @@ public interface Credentials {
         return false;
     }
 
-    /** Returns any credential of the tenant, if this implementation can list credentials. */
-    default Optional<Credential> anyOf(TenantName tenant) {
-        return Optional.empty();
+    /** Returns the built-in credentials of the tenant, if this implementation can list credentials. */
+    default List<Credential> allOf(TenantName tenant) {
+        return List.of();
     }
 }

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One shard's memory of which logins consume which queues and topics over JMS, AMQP, STOMP and MQTT. A consumer or
- * producer is recorded if a split of another tenant would move its login, as for an operator. Below feature level 5, where a consumer works
- * only on the shard of its login, it is also recorded if the tenant of its queue is spread. No method blocks, and all
+ * One shard's memory of which logins consume which queues and topics over JMS, AMQP, STOMP and MQTT. A consumer is
+ * recorded if a split of another tenant would move its login, as for an operator. Below feature level 5, where a consumer
+ * works only on the shard of its login, it is also recorded if the tenant of its queue is spread. No method blocks, and all
  * work after the engine has stopped.
  */
 public interface ConsumerLogins {
@@ -20,9 +20,6 @@ public interface ConsumerLogins {
 
     /** Returns the logins that would lose a persistent MQTT session if the whole tenant moved. */
     List<String> separatedFromSessionsBy(TenantName tenant);
-
-    /** Returns the logins that would lose an MQTT session, or a name that they use, if the whole tenant moved. */
-    List<String> separatedBy(TenantName tenant);
 
     /** Returns the logins that would lose a queue or topic that they consume if the range moved to another shard. */
     default List<String> separatedBy(TenantName tenant, NameRange range) {

@@ -26,7 +26,6 @@ import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
-import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.TenantAdmissions;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import java.util.EnumMap;
@@ -98,7 +97,6 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 topicRules, // Checks the limits of the queues that subscribe to a topic.
                 context.part(MqttEngine.class).sendStep(), // Protects the queue of MQTT sessions.
                 context.part(LoadSampler.class), // Samples which login sends to which name.
-                context.part(ConsumerTracker.class), // Notes a send to another tenant.
                 outboxes); // Notes the sender of a message for another shard.
 
         // 2. Artemis checks the permission. The messages of HTTP callers and of the broker itself join after that.

@@ -49,8 +49,8 @@ final class EngineAccounts implements Credentials {
     }
 
     @Override
-    public Optional<Credential> anyOf(TenantName tenant) {
-        return builtIn.anyOf(tenant);
+    public List<Credential> allOf(TenantName tenant) {
+        return builtIn.allOf(tenant);
     }
 
     @Override

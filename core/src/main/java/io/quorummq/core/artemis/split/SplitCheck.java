@@ -5,9 +5,12 @@ import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.MatchedNames;
+import io.quorummq.core.artemis.tenant.OperatorReach;
+import io.quorummq.core.artemis.tenant.ShardBoundary;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.NameRange;
@@ -39,6 +42,7 @@ public final class SplitCheck implements SendStep.Provider {
     private final ActiveMQServer server;
     private final TenantResolver tenants;
     private final PreparedBranchTenants branches;
+    private final OperatorReach operators;
 
     public SplitCheck(
             ActiveMQServer server,
@@ -50,6 +54,10 @@ public final class SplitCheck implements SendStep.Provider {
         this.server = server;
         this.tenants = tenants;
         this.branches = new PreparedBranchTenants(server, tenants, owners, credentials, clock, responses);
+        this.operators = new OperatorReach(
+                new ShardBoundary(tenants, server.getConfiguration()),
+                credentials,
+                login -> CredentialSecurityManager.of(server).isOperator(login));
     }
 
     @Override
@@ -214,6 +222,11 @@ public final class SplitCheck implements SendStep.Provider {
                 .or(() -> rangeObstacle(tenant, range))
                 .or(() ->
                         branches.involving(tenant).map(xid -> describeBranch(xid, "names on both sides of the split")));
+    }
+
+    /** Returns what the operators of this shard would lose in a split. It also works after the engine has stopped. */
+    public OperatorReach operators() {
+        return operators;
     }
 
     /** Returns whether the first obstacle to moving a range is that the tenant is not spread. */

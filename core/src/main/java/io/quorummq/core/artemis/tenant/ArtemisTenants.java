@@ -250,8 +250,8 @@ public record ArtemisTenants(
     @Override
     public void requireDeletable(TenantName name) {
         require(!engine.of(name).name().isDefault(), name, "any tenant except the default tenant");
-        credentials
-                .anyOf(name)
+        credentials.allOf(name).stream()
+                .findFirst()
                 .ifPresent(credential -> require(
                         false,
                         name,

@@ -5,7 +5,6 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
-import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
@@ -29,23 +28,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.api.core.management.ManagementHelper;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
-import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which logins consume or send to addresses that a split could put out of their reach. Once clients can use the
+ * Records which logins consume addresses that a split could put out of their reach. Once clients can use the
  * other shards of a tenant, those are only the addresses of other tenants. A pair is stored in the background when it is
  * first seen, and again at most once a day while it is in use. A split leaves the records on both shards, and each deletes
  * those of the other's names.
  */
-public final class ConsumerTracker implements EnginePart, SendStep, ActiveMQServerConsumerPlugin, ConsumerLogins {
+public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumerPlugin, ConsumerLogins {
     private static final String KIND = "quorummq.consumer-login";
 
     /** The number of pairs beyond which a login with a new name counts as consuming all names of that tenant. */
@@ -125,28 +121,6 @@ public final class ConsumerTracker implements EnginePart, SendStep, ActiveMQServ
     @Override
     public void beforeCloseConsumer(ServerConsumer consumer, boolean failed) {
         afterCreateConsumer(consumer);
-    }
-
-    /** Records one pair for all sends of a login to another tenant, including the management requests for its queues. */
-    @Override
-    public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
-        var login = session.getUsername();
-        if (login == null || !owners.isMultiTenant()) {
-            return;
-        }
-        var pair = new Pair(login, targetOf(message, address));
-        if (crossesTenants(pair) && isRelevant(pair)) {
-            touch(new Pair(login, tenantOf(pair).addressOf("")));
-        }
-    }
-
-    private String targetOf(Message message, SimpleString address) {
-        var resource = address.equals(server.getConfiguration().getManagementAddress())
-                ? message.getObjectProperty(ManagementHelper.HDR_RESOURCE_NAME)
-                : null;
-        var name = String.valueOf(resource);
-        // A resource has a name such as queue.acme.orders.
-        return name.contains(".") ? name.substring(name.indexOf('.') + 1) : address.toString();
     }
 
     private void recordOpenConsumers() {
@@ -295,19 +269,6 @@ public final class ConsumerTracker implements EnginePart, SendStep, ActiveMQServ
     }
 
     @Override
-    public List<String> separatedBy(TenantName tenant) {
-        return consumers().stream()
-                .filter(consumer -> {
-                    var moves = ShardBoundary.anchorOf(consumer.login()).equals(tenant);
-                    return losesSessions(consumer, tenant)
-                            || consumer.pairs().stream()
-                                    .anyMatch(pair -> tenantOf(pair).equals(tenant) != moves);
-                })
-                .map(consumer -> consumer.login().secretId())
-                .toList();
-    }
-
-    @Override
     public List<String> separatedFromSessionsBy(TenantName tenant) {
         return consumers().stream()
                 .filter(consumer -> losesSessions(consumer, tenant))
@@ -342,7 +303,7 @@ public final class ConsumerTracker implements EnginePart, SendStep, ActiveMQServ
         writer = null;
     }
 
-    /** A login and an address that it uses. A tenant's prefix alone stands for all of its addresses. */
+    /** A login and an address that it consumes. A tenant's prefix alone stands for all of its addresses. */
     private record Pair(String login, String address) {
         static Pair parse(String key) {
             var space = key.indexOf(' ');

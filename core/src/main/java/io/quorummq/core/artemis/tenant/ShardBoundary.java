@@ -3,10 +3,12 @@ package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.LoginTarget;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.artemis.core.config.Configuration;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which logins an engine serves, and which names their connections can consume, create and delete. */
 public record ShardBoundary(TenantResolver owners, Configuration configuration) {
@@ -14,11 +16,14 @@ public record ShardBoundary(TenantResolver owners, Configuration configuration) 
 
     /** Returns whether this shard has the credential's target, or else is the home of its tenant. */
     public boolean serves(Credential login) {
-        var tenant = anchorOf(login);
+        return serves(anchorOf(login), login.target());
+    }
+
+    /** Returns whether this shard has the target, or without one is the home of the tenant. */
+    boolean serves(TenantName tenant, @Nullable LoginTarget target) {
         if (!owners.hasRanges(tenant)) {
             return !owners.isForeign(tenant);
         }
-        var target = login.target();
         return owners.withRanges(tenant)
                 .filter(known -> (target == null ? known.shard() : known.shardOf(target.name())) == owners.shard())
                 .isPresent();

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.utils.CompositeAddress;
@@ -203,6 +204,12 @@ public final class TenantResolver {
                 || address.startsWith(configuration.getManagementAddress().toString())
                 || address.equals(
                         configuration.getManagementNotificationAddress().toString());
+    }
+
+    /** Returns whether this shard owns a part of any other tenant than the given one. */
+    boolean ownsTenantBesides(TenantName tenant) {
+        return Stream.concat(Stream.of(TenantName.DEFAULT), tenants.stream())
+                .anyMatch(other -> !other.equals(tenant) && !isForeign(other));
     }
 
     /** Returns whether any tenant other than the default tenant exists. */

@@ -22,14 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.api.jms.management.JMSManagementHelper;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a shard remembers which logins consume which names. */
 final class ConsumerTrackerTest {
@@ -72,7 +69,6 @@ final class ConsumerTrackerTest {
         assertThat(separatedBy("ord")).containsExactly("app");
         assertThat(separatedBy("events.eu")).containsExactly("app");
         assertThat(separatedBy("events2")).isEmpty();
-        assertThat(tracker().separatedBy(ACME)).isEmpty();
 
         engine.credentials().put("app", APP.withNear("payments"));
         assertThat(separatedBy("pay")).containsExactly("app");
@@ -81,42 +77,17 @@ final class ConsumerTrackerTest {
     }
 
     @Test
-    void operatorIsSeparatedByTheMoveOfEitherTenant() throws JMSException {
+    void operatorIsSeparatedByTheMoveOfItsQueueOrItsLogin() throws JMSException {
         try (var connection = connect(TestEngine.CREDENTIAL)) {
             var session = connection.createSession();
             session.createConsumer(session.createQueue("acme.orders"));
         }
 
-        assertThat(tracker().separatedBy(ACME)).containsExactly(OPERATOR);
-        assertThat(tracker().separatedBy(TenantName.DEFAULT)).containsExactly(OPERATOR);
         assertThat(separatedBy("orders")).containsExactly(OPERATOR);
 
         engine.credentials().put(OPERATOR, TestEngine.CREDENTIAL.withNear("jobs"));
         assertThat(tracker().separatedBy(TenantName.DEFAULT, NameRange.ofPrefix("jobs")))
                 .containsExactly(OPERATOR);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void operatorThatOnlySendsToATenantIsSeparatedByItsMove(boolean isManagement) throws JMSException {
-        try (var connection = connect(TestEngine.CREDENTIAL);
-                var own = connect(APP)) {
-            var ofTenant = own.createSession();
-            ofTenant.createProducer(ofTenant.createQueue("acme.orders")).send(ofTenant.createMessage());
-            var session = connection.createSession();
-            session.createProducer(session.createQueue("jobs")).send(session.createMessage());
-            assertThat(tracker().separatedBy(ACME)).isEmpty();
-
-            var message = session.createMessage();
-            JMSManagementHelper.putAttribute(message, "queue.acme.orders", "messageCount");
-            session.createProducer(session.createQueue(isManagement ? "activemq.management" : "acme.orders"))
-                    .send(message);
-        }
-        awaitStored(1);
-        engine.restart();
-
-        assertThat(tracker().separatedBy(ACME)).containsExactly(OPERATOR);
-        assertThat(tracker().separatedBy(TenantName.DEFAULT)).containsExactly(OPERATOR);
     }
 
     @Test

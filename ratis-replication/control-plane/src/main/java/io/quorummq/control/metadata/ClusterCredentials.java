@@ -98,10 +98,10 @@ public final class ClusterCredentials implements Credentials {
     }
 
     @Override
-    public Optional<Credential> anyOf(TenantName tenant) {
+    public List<Credential> allOf(TenantName tenant) {
         return list().stream()
                 .filter(credential -> credential.tenant().equals(tenant))
-                .findFirst();
+                .toList();
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param range null for the whole tenant
  * @param rate the messages that are enqueued or acknowledged per second in that part
  * @param obstacle why no part can move and what to do, in which case the other components have no meaning unless the
- *     proposal {@link #needsSpreading}
+ *     proposal {@link #needsApproval}
  */
 public record SplitProposal(
         TenantName tenant,
@@ -41,9 +41,21 @@ public record SplitProposal(
                         + " spread=1'");
     }
 
-    /** Returns whether the only obstacle is that the tenant is not spread. */
-    public boolean needsSpreading() {
-        return obstacle != null && range != null;
+    /** Returns this proposal for a split that would take a tenant away from an operator. */
+    public SplitProposal onlyByHand() {
+        return new SplitProposal(
+                tenant,
+                range,
+                queues,
+                rate,
+                "moving " + description() + " would cut off operators, whose JMS, AMQP, STOMP and MQTT connections reach"
+                        + " only the tenants of their own shard; if none needs tenants on both sides, run 'quorummq"
+                        + " shard split --tenant " + tenant + "'" + (range == null ? "" : " with --from and --to"));
+    }
+
+    /** Returns whether the part could move, and the only obstacle is that the administrator has to decide that. */
+    public boolean needsApproval() {
+        return obstacle != null && queues > 0;
     }
 
     public String description() {

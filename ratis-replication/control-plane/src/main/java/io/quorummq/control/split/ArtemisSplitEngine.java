@@ -75,6 +75,10 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
         var found = split.range().isPresent()
                 ? check.obstacle(split.tenant(), split.range().get())
                 : check.obstacle(split.tenant());
+        if (split.isAutomatic()
+                && check.operators().isReducedBy(split.tenant(), split.range().orElse(null))) {
+            return Optional.of("the split would cut off an operator from a tenant");
+        }
         return found.or(() -> separatedConsumers(split, leader));
     }
 
@@ -83,9 +87,7 @@ public record ArtemisSplitEngine(int journalFileBytes) implements SplitEngine {
         var consumers = leader.engine().tenants().consumerLogins();
         var logins = split.range()
                 .map(range -> consumers.separatedBy(split.tenant(), range))
-                .orElseGet(() -> split.isAutomatic()
-                        ? consumers.separatedBy(split.tenant())
-                        : consumers.separatedFromSessionsBy(split.tenant()));
+                .orElseGet(() -> consumers.separatedFromSessionsBy(split.tenant()));
         if (logins.isEmpty() || split.trigger() == ShardSplit.Trigger.CONFIRMED) {
             return Optional.empty();
         }

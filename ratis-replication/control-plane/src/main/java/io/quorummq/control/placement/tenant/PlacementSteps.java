@@ -423,7 +423,7 @@ final class PlacementSteps {
 
     /** Keeps a tenant that has got a credential, which would otherwise pass to the next tenant of that name. */
     private void finishDeletion(TenantName name) {
-        if (credentials.anyOf(name).isPresent()) {
+        if (!credentials.allOf(name).isEmpty()) {
             LOG.warn(
                     "Tenant {} is not deleted, because a credential was added during its deletion. Its limits are reset"
                             + " to those that it was created with",

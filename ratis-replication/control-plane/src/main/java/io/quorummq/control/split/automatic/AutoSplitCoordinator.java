@@ -285,7 +285,7 @@ public final class AutoSplitCoordinator implements NodeService {
     @Override
     public List<String> warnings() {
         var current = term;
-        return current == null ? List.of() : current.decision.recommendations();
+        return current == null ? List.of() : current.decision.obstacles();
     }
 
     int obstacleCount() {

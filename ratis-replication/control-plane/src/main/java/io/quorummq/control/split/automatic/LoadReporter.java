@@ -99,7 +99,12 @@ public final class LoadReporter implements NodeService {
                         logins.groups(part.getKey()),
                         broker.loadSampler().busyLogins(part.getKey())))
                 .toList();
-        return new SplitProposer(shard.number(), parts, request.measure())
+        var operators = broker.splitCheck().operators();
+        return new SplitProposer(
+                        shard.number(),
+                        parts,
+                        request.measure(),
+                        part -> operators.isReducedBy(part.tenant(), part.range()))
                 .propose(part -> rejection(broker, logins, part));
     }
 
@@ -110,10 +115,10 @@ public final class LoadReporter implements NodeService {
         if (range != null) {
             return check.obstacleOnceSpread(tenant, range).or(() -> check.crossingRoute(tenant, range));
         }
-        var operators = logins.separatedBy(tenant);
-        return operators.isEmpty()
+        var withSessions = logins.separatedFromSessionsBy(tenant);
+        return withSessions.isEmpty()
                 ? check.obstacle(tenant).or(() -> check.crossingRoute(tenant)).or(() -> check.leadingWildcard(tenant))
-                : Optional.of("that would cut off the operators " + SplitProposer.listed(operators.stream())
-                        + "; give them credentials of the tenants that they use");
+                : Optional.of("the logins " + SplitProposer.listed(withSessions.stream())
+                        + " would lose their persistent MQTT sessions; end those sessions, or use 'quorummq shard split'");
     }
 }

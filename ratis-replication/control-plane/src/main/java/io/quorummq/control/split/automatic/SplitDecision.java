@@ -9,10 +9,9 @@ import java.util.Optional;
  * The next step, and one sentence for each need that no step can meet.
  *
  * @param step empty if nothing is needed or possible
- * @param recommendations the obstacles that the operator removes by spreading a tenant
  */
-record SplitDecision(Optional<Step> step, List<String> obstacles, List<String> recommendations) {
-    static final SplitDecision NOTHING = new SplitDecision(Optional.empty(), List.of(), List.of());
+record SplitDecision(Optional<Step> step, List<String> obstacles) {
+    static final SplitDecision NOTHING = new SplitDecision(Optional.empty(), List.of());
 
     /** A change that relieves a shard or its leader. */
     sealed interface Step {
@@ -37,18 +36,13 @@ record SplitDecision(Optional<Step> step, List<String> obstacles, List<String> r
     }
 
     static SplitDecision of(Step step) {
-        return new SplitDecision(Optional.of(step), List.of(), List.of());
+        return new SplitDecision(Optional.of(step), List.of());
     }
 
     static SplitDecision blocked(SplitNeed need, String obstacle) {
         return new SplitDecision(
                 Optional.empty(),
                 List.of("Shard " + need.shard().shard() + " needs a split (" + need.reason() + "), but " + obstacle
-                        + "."),
-                List.of());
-    }
-
-    SplitDecision asRecommendation() {
-        return new SplitDecision(step, obstacles, obstacles);
+                        + "."));
     }
 }

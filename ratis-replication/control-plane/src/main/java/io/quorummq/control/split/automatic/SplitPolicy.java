@@ -118,10 +118,7 @@ record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, LongFunctio
                 .toList();
         return new SplitDecision(
                 decisions.stream().flatMap(one -> one.step().stream()).findFirst(),
-                decisions.stream().flatMap(one -> one.obstacles().stream()).toList(),
-                decisions.stream()
-                        .flatMap(one -> one.recommendations().stream())
-                        .toList());
+                decisions.stream().flatMap(one -> one.obstacles().stream()).toList());
     }
 
     private SplitDecision decide(ClusterLoad cluster, SplitNeed need, SplitProposal part) {
@@ -139,12 +136,12 @@ record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, LongFunctio
                     need, "the cluster has the maximum of " + ReplicationSettings.SHARDS_MAX + " shards");
         }
         var obstacle = Optional.ofNullable(part.obstacle());
-        return obstacle.filter(any -> !part.needsSpreading())
+        // The administrator is asked for an approval only if the split would then follow.
+        return obstacle.filter(any -> !part.needsApproval())
                 .or(() -> heapObstacle(cluster, need, part))
                 .or(() -> isLoad ? loadObstacle(cluster, need, part) : Optional.empty())
+                .or(() -> obstacle)
                 .map(reason -> SplitDecision.blocked(need, reason))
-                .or(() -> obstacle.map(
-                        reason -> SplitDecision.blocked(need, reason).asRecommendation()))
                 .orElseGet(() -> SplitDecision.of(new SplitDecision.Split(need, part)));
     }
 

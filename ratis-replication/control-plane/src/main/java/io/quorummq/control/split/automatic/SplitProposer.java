@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the tenant or range that divides a shard most evenly. It separates no login from names that it cannot reach on
  * another shard, nor from its busy names, whose messages would then cost both shards more than they cost one now.
+ *
+ * @param cutsOffOperators tests whether an operator would lose a tenant that it may use now
  */
-record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
+record SplitProposer(int shard, List<TenantPart> tenants, Measure measure, Predicate<SplitProposal> cutsOffOperators) {
     private static final int SHOWN_LOGINS_MAX = 5;
     private static final int SHOWN_CHARACTERS_MAX = 256;
 
@@ -52,7 +55,7 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
     private record Candidate(SplitProposal proposal, double weight) {}
 
     /**
-     * Returns the best proposal that passes the check. One that needs its tenant to be spread first comes last.
+     * Returns the best proposal that passes the check. One that needs the administrator's approval comes last.
      *
      * @param check describes why the shard would reject a proposal even if its tenant were spread
      */
@@ -65,7 +68,7 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
                 .flatMap(part -> candidates(part, total / 2))
                 .filter(candidate -> smallerPercent(candidate, total) >= percentMin())
                 .sorted(Comparator.comparing(
-                                (Candidate candidate) -> candidate.proposal().needsSpreading())
+                                (Candidate candidate) -> candidate.proposal().needsApproval())
                         .thenComparingDouble(candidate ->
                                 -smallerPercent(candidate, total) - preferencePercent(candidate.proposal())))
                 .map(Candidate::proposal)
@@ -107,9 +110,11 @@ record SplitProposer(int shard, List<TenantPart> tenants, Measure measure) {
                 moving.stream().mapToLong(NameLoad::queues).sum(),
                 Math.round(moving.stream().mapToDouble(NameLoad::rate).sum()),
                 null);
-        return new Candidate(
-                range == null || part.tenant().isSpread() ? proposal : proposal.onceSpread(),
-                moving.stream().mapToDouble(this::weight).sum());
+        var weight = moving.stream().mapToDouble(this::weight).sum();
+        if (cutsOffOperators.test(proposal)) {
+            return new Candidate(proposal.onlyByHand(), weight);
+        }
+        return new Candidate(range == null || part.tenant().isSpread() ? proposal : proposal.onceSpread(), weight);
     }
 
     private static double smallerPercent(Candidate candidate, double total) {

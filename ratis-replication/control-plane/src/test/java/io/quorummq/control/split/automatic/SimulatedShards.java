@@ -49,6 +49,7 @@ final class SimulatedShards {
     boolean isInMaintenance;
     boolean isBackingUp;
     boolean movesLeaders = true;
+    boolean hasOperators;
     long connections;
     long bytesPerName;
 
@@ -119,7 +120,8 @@ final class SimulatedShards {
         var measure = new LoadReporter.ProposalRequest(
                         need.cause() == SplitNeed.Cause.LOAD, need.cause() == SplitNeed.Cause.SIZE)
                 .measure();
-        return new SplitProposer(shard, parts, measure).propose(part -> Optional.empty());
+        return new SplitProposer(shard, parts, measure, part -> hasOperators && part.range() == null)
+                .propose(part -> Optional.empty());
     }
 
     /** Performs a step. The node that has led the source also leads the new shard, which is the worst case. */

@@ -38,9 +38,28 @@ final class SplitPolicyTest {
         var tiny = new SimulatedShards(3, 100).with("acme", 0, 10, 10_000, 0).notSpread();
 
         assertThat(whole.step()).isEmpty();
-        assertThat(whole.recommendations()).singleElement().asString().contains("quorummq tenant set acme spread=1");
-        assertThat(tiny.decideAfter(LONG).recommendations()).isEmpty();
-        assertThat(outcome(tiny)).contains("-Xmx");
+        assertThat(whole.obstacles()).singleElement().asString().contains("quorummq tenant set acme spread=1");
+        assertThat(outcome(tiny)).contains("-Xmx").doesNotContain("spread=1");
+    }
+
+    @Test
+    void movingATenantAwayFromOperatorsIsRecommendedOnlyIfASplitWouldHelp() {
+        var roomy = twoTenantsWithOperators(8192).decideAfter(LONG);
+
+        assertThat(roomy.step()).isEmpty();
+        assertThat(roomy.obstacles())
+                .singleElement()
+                .asString()
+                .contains("split-queues is 10000", "cut off operators", "'quorummq shard split --tenant acme'");
+        assertThat(outcome(twoTenantsWithOperators(100))).contains("-Xmx").doesNotContain("shard split");
+    }
+
+    private static SimulatedShards twoTenantsWithOperators(long heapMegabytes) {
+        var cluster = new SimulatedShards(3, heapMegabytes);
+        cluster.hasOperators = true;
+        return cluster.with("default", 0, 10, 5000, 0)
+                .with("acme", 0, 10, 5000, 0)
+                .notSpread();
     }
 
     @Test

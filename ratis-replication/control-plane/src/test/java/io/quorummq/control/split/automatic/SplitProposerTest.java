@@ -43,7 +43,7 @@ final class SplitProposerTest {
 
     @Test
     void aRejectedCandidateIsSkipped() {
-        var proposer = new SplitProposer(0, List.of(part(tenant("big"), 50), part(ACME, 40)), Measure.QUEUES);
+        var proposer = proposer(Measure.QUEUES, part(tenant("big"), 50), part(ACME, 40));
 
         var other = proposer.propose(part -> Optional.of("divert d").filter(text -> part.queues() == 50));
         var none = proposer.propose(part -> Optional.of("divert d"));
@@ -67,6 +67,19 @@ final class SplitProposerTest {
         assertThat(propose(part(ACME, 85), part(tenant("small"), 15)))
                 .returns(null, SplitProposal::range)
                 .returns(null, SplitProposal::obstacle);
+    }
+
+    @Test
+    void aPartThatWouldCutOffOperatorsMovesOnlyByHand() {
+        var parts = List.of(part(SPREAD, 70), part(tenant("small"), 30));
+        var wholeOnly = new SplitProposer(0, parts, Measure.QUEUES, part -> part.range() == null);
+        var anyPart = new SplitProposer(0, parts, Measure.QUEUES, part -> true);
+
+        assertThat(wholeOnly.propose(part -> Optional.empty()))
+                .returns("tenant acme (names from q20 onward)", SplitProposal::description)
+                .returns(null, SplitProposal::obstacle);
+        assertThat(anyPart.propose(part -> Optional.empty()).obstacle())
+                .contains("names from q20 onward", "'quorummq shard split --tenant acme' with --from and --to");
     }
 
     @Test
@@ -109,7 +122,7 @@ final class SplitProposerTest {
         var names = Stream.concat(
                         part(SPREAD, 50).names().stream(), Stream.of(new NameLoad(ACME.name(), "hot", 1, 900, 0)))
                 .toList();
-        var proposer = new SplitProposer(0, List.of(new TenantPart(SPREAD, names, List.of(), List.of())), Measure.RATE);
+        var proposer = proposer(Measure.RATE, new TenantPart(SPREAD, names, List.of(), List.of()));
 
         assertThat(proposer.propose(part -> Optional.empty()).obstacle()).contains("acme.hot", "cannot be divided");
     }
@@ -140,7 +153,7 @@ final class SplitProposerTest {
     }
 
     private static SplitProposal propose(Measure measure, TenantPart part) {
-        return new SplitProposer(0, List.of(part), measure).propose(any -> Optional.empty());
+        return proposer(measure, part).propose(any -> Optional.empty());
     }
 
     @Test
@@ -163,6 +176,10 @@ final class SplitProposerTest {
     }
 
     private static SplitProposal propose(TenantPart... parts) {
-        return new SplitProposer(0, List.of(parts), Measure.QUEUES).propose(part -> Optional.empty());
+        return proposer(Measure.QUEUES, parts).propose(part -> Optional.empty());
+    }
+
+    private static SplitProposer proposer(Measure measure, TenantPart... parts) {
+        return new SplitProposer(0, List.of(parts), measure, part -> false);
     }
 }

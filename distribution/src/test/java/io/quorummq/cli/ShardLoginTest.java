@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
+import static io.quorummq.cli.ShardedCluster.OPERATOR;
 import static io.quorummq.cli.ShardedCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.BrokerXmlEditor;
@@ -59,6 +61,13 @@ final class ShardLoginTest {
 
                     assertThat(((TextMessage) message).getText()).isEqualTo("m" + i);
                 }
+            }
+            try (var operator = clients.get(0).createConnection(OPERATOR.secretId(), OPERATOR.secretKey())) {
+                var session = operator.createSession(false, Session.AUTO_ACKNOWLEDGE);
+                var queue = session.createQueue("acme.orders");
+
+                assertThatThrownBy(() -> session.createProducer(queue)).hasMessageContaining("--near acme.orders");
+                assertThatThrownBy(() -> session.createConsumer(queue)).hasMessageContaining("--near acme.orders");
             }
         }
     }

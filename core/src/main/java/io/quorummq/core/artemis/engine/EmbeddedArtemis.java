@@ -39,6 +39,7 @@ import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
+import io.quorummq.core.artemis.protocol.session.OpenWireProducerCheck;
 import io.quorummq.core.artemis.protocol.session.OpenWireTemporaryLookup;
 import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
 import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
@@ -371,6 +372,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 .openWireInterceptor()
                 .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         new UnsupportedClassicFeatures().interceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        new OpenWireProducerCheck(security)
+                .interceptor()
+                .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
         server.getServiceRegistry().addIncomingInterceptor(context.part(UploadMonitor.class));

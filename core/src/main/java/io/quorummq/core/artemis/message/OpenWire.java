@@ -72,6 +72,19 @@ public final class OpenWire {
         return target.getClass().getMethod(method).invoke(target);
     }
 
+    /** Responds to a command with an exception of the named class. */
+    public static void sendError(RemotingConnection connection, int command, String exception, String reason)
+            throws ReflectiveOperationException {
+        var error = Class.forName(exception).getConstructor(String.class).newInstance(reason);
+        var type = Class.forName("org.apache.activemq.command.ExceptionResponse");
+        var response = type.getConstructor(Throwable.class).newInstance(error);
+        type.getMethod("setCorrelationId", int.class).invoke(response, command);
+        connection
+                .getClass()
+                .getMethod("physicalSend", Class.forName("org.apache.activemq.command.Command"))
+                .invoke(connection, response);
+    }
+
     /** Sees each command, and returns whether Artemis is to process it. */
     public interface CommandInterceptor {
         boolean intercept(Object command, RemotingConnection connection) throws ReflectiveOperationException;

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.Accounts;
+import io.quorummq.core.artemis.tenant.ForeignTenantException;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.artemis.tenant.WrongShardException;
 import io.quorummq.core.credential.Credential;
@@ -392,6 +393,14 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
             denials.addOnce(user, null, String.valueOf(obstacle.get().getMessage()));
             throw obstacle.get();
         }
+    }
+
+    /** Returns the error for an address whose whole tenant is on another shard. Only an operator may learn that. */
+    public Optional<ForeignTenantException> foreignTenantError(@Nullable String user, SimpleString address) {
+        var bare = CompositeAddress.extractAddressName(address).toString();
+        return owners().isForeign(owners().of(bare)) && owners().isForeign(bare) && isOperator(user)
+                ? Optional.of(new ForeignTenantException(bare, owners()))
+                : Optional.empty();
     }
 
     /** Logs that an operation was denied for lack of a permission. */

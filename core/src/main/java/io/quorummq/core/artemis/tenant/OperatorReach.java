@@ -27,7 +27,8 @@ public record OperatorReach(ShardBoundary boundary, Credentials credentials, Pre
         }
         if (range == null) {
             // External users cannot be listed. Their operators log in at the home of the default tenant.
-            return boundary.serves(TenantName.DEFAULT, null) || operators().findAny().isPresent();
+            return boundary.serves(TenantName.DEFAULT, null)
+                    || operators().findAny().isPresent();
         }
         // This shard keeps a part of the tenant, so only a login that moves with the range loses anything.
         return operators()

@@ -4,10 +4,16 @@ package io.quorummq.core.artemis.tenant;
 import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubAckMessage;
+import io.netty.handler.codec.mqtt.MqttVersion;
 import io.quorummq.core.Limits;
-import io.quorummq.core.artemis.engine.ProtocolTestClients;
-import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
+import io.quorummq.core.artemis.engine.RawMqttClient;
+import io.quorummq.core.artemis.engine.RawProducer;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.credential.Credential;
@@ -25,18 +31,23 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
+import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.BridgeConfiguration;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -53,6 +64,9 @@ class TenantOwnershipTest {
     private static final Credential OF_FAR =
             new Credential("AKIDfar", "secret").withFullAccess().withTenant("far");
     private static final String OPERATOR = TestEngine.CREDENTIAL.secretId();
+    private static final String HINT =
+            "address far.stray belongs to tenant far, which lives on another shard; log in with a"
+                    + " credential of that tenant, or use one with --near far.stray";
 
     private static final String DECLARATIONS = """
             <jmx-management-enabled>true</jmx-management-enabled>
@@ -89,7 +103,8 @@ class TenantOwnershipTest {
         for (var engine : List.of(first, second)) {
             engine.credentials().put(OF_NEAR.secretId(), OF_NEAR);
             engine.credentials().put(OF_FAR.secretId(), OF_FAR);
-            engine.restart(xml -> xml.replace("<addresses>", DECLARATIONS)
+            engine.restart(xml -> RawProducer.withProtocols(xml)
+                    .replace("<addresses>", DECLARATIONS)
                     .replace("<acceptors>", "<acceptors><acceptor name='local'>vm://7</acceptor>"));
         }
     }
@@ -187,13 +202,89 @@ class TenantOwnershipTest {
     }
 
     @Test
-    void nobodyCreatesAnAddressOfAnotherShard() throws Exception {
-        try (var clients = new ProtocolTestClients(first)) {
-            assertThatThrownBy(() -> clients.send(Protocol.CORE, "far.stray", "lost"))
-                    .hasMessageContaining("tenant far, which lives on another shard");
-            assertThatThrownBy(() -> clients.send(Protocol.AMQP, "far.stray", "lost"))
-                    .isInstanceOf(InvalidDestinationException.class);
+    void operatorIsToldHowToReachATenantOfAnotherShard() throws Exception {
+        for (var factory : factories(first)) {
+            try (var connection = logIn(factory, TestEngine.CREDENTIAL)) {
+                var session = connection.createSession();
+
+                assertThat(errorsOf(session, "far.stray")).allMatch(error -> error.contains(HINT));
+                assertThatThrownBy(() -> session.createProducer(session.createQueue("far.stray")))
+                        .isInstanceOf(InvalidDestinationException.class);
+            }
         }
+        for (var frame :
+                List.of(RawProducer.stompSend("far.stray", "lost"), "SUBSCRIBE\nid:1\ndestination:far.stray\n\n\0")) {
+            try (var client = RawProducer.stomp(first)) {
+                client.write(frame);
+                assertThat(client.readStompFrame()).startsWith("ERROR").contains(HINT);
+            }
+        }
+        try (var client = new RawMqttClient(first, RawMqttClient.clean(MqttVersion.MQTT_5, "operator"))) {
+            client.send(MqttMessageBuilders.subscribe()
+                    .messageId(1)
+                    .addSubscription(MqttQoS.AT_LEAST_ONCE, "far/stray")
+                    .build());
+            var ack = (MqttSubAckMessage) client.read();
+            assertThat(ack.payload().reasonCodes()).containsExactly(0x87);
+            assertThat(ack.idAndPropertiesVariableHeader().properties().listAll())
+                    .singleElement()
+                    .satisfies(reason -> assertThat(reason.value()).isEqualTo(HINT));
+
+            client.send(RawMqttClient.message("far/stray", 1, "lost").build());
+            assertThat(client.disconnectReason()).contains(HINT);
+        }
+    }
+
+    @Test
+    void otherUsersDoNotLearnThatATenantIsOnAnotherShard() throws Exception {
+        var user = new Credential("AKIDplain", "secret");
+        first.credentials().put(user.secretId(), user);
+        for (var factory : factories(first)) {
+            try (var connection = logIn(factory, user)) {
+                var session = connection.createSession();
+
+                assertThat(errorsOf(session, "far.stray"))
+                        .map(error -> error.replace("far.stray", "near.stray"))
+                        .isEqualTo(errorsOf(session, "near.stray"))
+                        .noneMatch(error -> error.equals("null"));
+            }
+        }
+    }
+
+    @Test
+    void sendToATenantOfAnotherShardFailsItsTransaction() throws Exception {
+        try (var connection = first.amqp()) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+
+            assertThatThrownBy(() -> {
+                        session.createProducer(null).send(session.createQueue("far.stray"), session.createMessage());
+                        session.commit();
+                    })
+                    .isInstanceOf(JMSException.class)
+                    .hasMessageContaining(HINT);
+        }
+    }
+
+    /** A core client gets no response when it restores a consumer, and would otherwise wait forever. */
+    @Test
+    void restoredConsumerOfATenantThatHasLeftIsClosed() throws Exception {
+        var leaving = new TenantName("leaving");
+        now(tenants(first).create(new Tenant(leaving, Map.of())));
+        var url = "tcp://127.0.0.1:" + first.port() + "?reconnectAttempts=-1&retryInterval=10";
+        try (var connection = logIn(new ActiveMQConnectionFactory(url), TestEngine.CREDENTIAL)) {
+            var session = ((ActiveMQSession) connection.createSession()).getCoreSession();
+            session.createQueue(QueueConfiguration.of("leaving.orders").setDurable(false));
+            var consumer = session.createConsumer("leaving.orders");
+
+            now(ownership(first).assign(leaving, 2));
+            first.restart();
+
+            await().atMost(Duration.ofSeconds(60)).until(consumer::isClosed);
+        }
+    }
+
+    @Test
+    void nobodyCreatesAnAddressOfAnotherShard() throws Exception {
         var server = first.server();
         var stray = SimpleString.of("far.stray");
         var divert = new DivertConfiguration().setName("new").setAddress("in").setForwardingAddress("far.stray");
@@ -240,6 +331,18 @@ class TenantOwnershipTest {
     void tenantWithQueuesIsNotDropped() {
         assertThatThrownBy(() -> now(ownership(second).drop(tenants(first).get(FAR))))
                 .hasMessageContaining("an empty tenant");
+    }
+
+    /** Returns the outcome of each way to use a destination. */
+    private static List<String> errorsOf(Session session, String name) {
+        return Stream.<ThrowingCallable>of(
+                        () -> session.createProducer(session.createQueue(name)),
+                        () -> session.createProducer(session.createTopic(name)),
+                        () -> session.createProducer(null).send(session.createQueue(name), session.createMessage()),
+                        () -> session.createConsumer(session.createQueue(name)),
+                        () -> session.createConsumer(session.createTopic(name)))
+                .map(use -> String.valueOf(catchThrowable(use)))
+                .toList();
     }
 
     private static Tenants tenants(TestEngine engine) {

@@ -48,7 +48,8 @@ public record SplitProposal(
                 range,
                 queues,
                 rate,
-                "moving " + description() + " would cut off operators, whose JMS, AMQP, STOMP and MQTT connections reach"
+                "moving " + description()
+                        + " would cut off operators, whose JMS, AMQP, STOMP and MQTT connections reach"
                         + " only the tenants of their own shard; if none needs tenants on both sides, run 'quorummq"
                         + " shard split --tenant " + tenant + "'" + (range == null ? "" : " with --from and --to"));
     }

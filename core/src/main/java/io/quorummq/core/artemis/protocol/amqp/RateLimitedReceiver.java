@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.upload.Upload;
 import io.quorummq.core.artemis.storage.upload.Uploads;
+import io.quorummq.core.artemis.tenant.ForeignTenantException;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.util.function.Function;
@@ -20,6 +21,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageReader;
@@ -148,7 +150,21 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
                 disconnect(String.valueOf(rejection.getMessage()));
             }
         }
+        if (rejection instanceof ForeignTenantException foreign) {
+            failTransaction(delivery, foreign);
+        }
         super.deliveryFailed(delivery, link, rejection);
+    }
+
+    /** Artemis does this only for its own error about a missing address. */
+    private void failTransaction(Delivery delivery, ForeignTenantException reason) {
+        if (delivery.getRemoteState() instanceof TransactionalState state) {
+            try {
+                sessionSPI.getTransaction(state.getTxnId(), false).markAsRollbackOnly(reason);
+            } catch (ActiveMQAMQPException ended) {
+                // No commit can follow.
+            }
+        }
     }
 
     private void disconnect(String cause) {

@@ -163,7 +163,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
                 session,
                 publisher,
                 deliveries,
-                new MqttSubscribeHandler(server, artemis, session, engine, spread, topics),
+                new MqttSubscribeHandler(server, artemis, writer(), session, engine, spread, topics),
                 spread);
         writer().followWritesOf(session.context());
         artemis.deliverThrough(deliveries);

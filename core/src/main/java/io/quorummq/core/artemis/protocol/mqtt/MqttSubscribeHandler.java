@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
-import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageIdAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttQoS;
@@ -37,21 +37,27 @@ import org.jspecify.annotations.Nullable;
 final class MqttSubscribeHandler {
     private final ActiveMQServer server;
     private final MqttSessionAccessor artemis;
+    private final PacketWriter writer;
     private final MqttClientSession session;
     private final MqttEngine engine;
     private final SpreadSubscriber spread;
     private final TopicResolver topics;
     private @Nullable MqttMessage response;
 
+    /** Why a filter of the current SUBSCRIBE needs another shard. */
+    private @Nullable String shardError;
+
     MqttSubscribeHandler(
             ActiveMQServer server,
             MqttSessionAccessor artemis,
+            PacketWriter writer,
             MqttClientSession session,
             MqttEngine engine,
             SpreadSubscriber spread,
             TopicResolver topics) {
         this.server = server;
         this.artemis = artemis;
+        this.writer = writer;
         this.session = session;
         this.engine = engine;
         this.spread = spread;
@@ -67,6 +73,7 @@ final class MqttSubscribeHandler {
     Optional<MqttMessage> subscribe(MqttSubscribeMessage packet, Consumer<MqttMessage> artemisHandler)
             throws Exception {
         var reasonCodes = new ArrayList<Integer>();
+        shardError = null;
         for (var subscription : packet.payload().topicSubscriptions()) {
             var resolved = new MqttTopicSubscription(resolve(subscription.topicFilter()), subscription.option());
             var reasonCode = subscribe(resolved, packet, artemisHandler);
@@ -81,7 +88,8 @@ final class MqttSubscribeHandler {
         }
         return Optional.of(new MqttSubAckMessage(
                 new MqttFixedHeader(MqttMessageType.SUBACK, false, MqttQoS.AT_MOST_ONCE, false, 0),
-                MqttMessageIdVariableHeader.from(MqttPacketFields.id(packet)).withEmptyProperties(),
+                new MqttMessageIdAndPropertiesVariableHeader(
+                        MqttPacketFields.id(packet), writer.propertiesOfAck(shardError)),
                 new MqttSubAckPayload(reasonCodes)));
     }
 
@@ -94,11 +102,9 @@ final class MqttSubscribeHandler {
         var name = store.queueName(session.clientId(), filter);
         var existing = server.locateQueue(name);
         var isSpread = engine.spread().includes(filter);
-        try {
-            if (!isSpread) {
-                CredentialSecurityManager.of(server).requireLocal(session.owner(), store.address(filter));
-            }
-        } catch (WrongShardException alreadyLogged) {
+        var elsewhere = isSpread ? Optional.<String>empty() : shardErrorOf(store.address(filter));
+        if (elsewhere.isPresent()) {
+            shardError = elsewhere.get();
             return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
         }
         if (!engine.texts().allowsName(store.address(filter), artemis.connection())
@@ -124,6 +130,20 @@ final class MqttSubscribeHandler {
             sendRetained(filter, name);
         }
         return result;
+    }
+
+    /** Logs and returns the reason why this shard cannot serve an address. */
+    private Optional<String> shardErrorOf(SimpleString address) {
+        var security = CredentialSecurityManager.of(server);
+        try {
+            security.requireLocal(session.owner(), address);
+        } catch (WrongShardException alreadyLogged) {
+            return Optional.ofNullable(alreadyLogged.getMessage());
+        }
+        var reason = security.foreignTenantError(session.owner(), address).map(Exception::getMessage);
+        reason.ifPresent(text ->
+                engine.refusals().add(session.owner(), artemis.connection().getRemoteAddress(), () -> text));
+        return reason;
     }
 
     /** A subscription keeps its filter, even if a queue with that name has been created since. */

@@ -79,11 +79,13 @@ final class PacketWriter {
         send(new MqttPubAckMessage(
                 new MqttFixedHeader(type, false, qos, false, 0),
                 artemis.isMqtt5()
-                        ? new MqttPubReplyMessageVariableHeader(
-                                packetId,
-                                reasonCode,
-                                reason != null && acceptsReasons ? properties(reason) : MqttProperties.NO_PROPERTIES)
+                        ? new MqttPubReplyMessageVariableHeader(packetId, reasonCode, propertiesOfAck(reason))
                         : MqttMessageIdVariableHeader.from(packetId)));
+    }
+
+    /** Returns the properties of an acknowledgement, with the reason if the client accepts one. */
+    MqttProperties propertiesOfAck(@Nullable String reason) {
+        return reason != null && acceptsReasons ? properties(reason) : MqttProperties.NO_PROPERTIES;
     }
 
     /** Sends a packet immediately. Use only for packets that do not confirm a write. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.artemis.storage.upload.BodyClaim;
+import io.quorummq.core.artemis.tenant.ForeignTenantException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
@@ -10,7 +11,10 @@ import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFound
 /** The special cases of AMQP, whose clients expect the error {@code amqp:not-found} for a missing destination. */
 final class AmqpRules implements ProtocolRules {
     @Override
-    public AutoCreateResult rejectAutoCreate(ActiveMQException notFound) {
+    public AutoCreateResult rejectAutoCreate(ActiveMQException notFound) throws ActiveMQException {
+        if (notFound instanceof ForeignTenantException) {
+            throw notFound;
+        }
         return AutoCreateResult.NOT_FOUND;
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.session;
 
 import static io.quorummq.core.artemis.message.OpenWire.call;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -65,16 +66,11 @@ public record OpenWireClientIdCheck(ActiveMQServer server, DeferredResponses res
 
     private static void reject(RemotingConnection connection, int command) {
         try {
-            var error = Class.forName("javax.jms.InvalidClientIDException")
-                    .getConstructor(String.class)
-                    .newInstance("Client: " + connection.getClientID() + " already connected to another shard");
-            var type = Class.forName("org.apache.activemq.command.ExceptionResponse");
-            var response = type.getConstructor(Throwable.class).newInstance(error);
-            type.getMethod("setCorrelationId", int.class).invoke(response, command);
-            connection
-                    .getClass()
-                    .getMethod("physicalSend", Class.forName("org.apache.activemq.command.Command"))
-                    .invoke(connection, response);
+            OpenWire.sendError(
+                    connection,
+                    command,
+                    "javax.jms.InvalidClientIDException",
+                    "Client: " + connection.getClientID() + " already connected to another shard");
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot reject an OpenWire connection", e);
         } finally {

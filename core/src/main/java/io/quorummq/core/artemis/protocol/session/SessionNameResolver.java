@@ -7,8 +7,10 @@ import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.tenant.ForeignTenantException;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.tenant.TenantName;
+import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -16,6 +18,8 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.AddressQueryResult;
+import org.apache.activemq.artemis.core.server.BindingQueryResult;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.QueueConfigurationUtils;
@@ -50,6 +54,7 @@ record SessionNameResolver(
     ResolvedName requireVisibleQueue(SimpleString requested) throws ActiveMQException {
         var queue = resolveQueue(queue(session.removePrefix(requested)));
         if (queue instanceof Hidden) {
+            explainHidden(queue.name());
             throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(queue.name());
         }
         return queue;
@@ -145,18 +150,32 @@ record SessionNameResolver(
 
     /** Reports a hidden queue as missing. */
     QueueQueryResult queryHiddenQueue(SimpleString name) throws ActiveMQException {
-        if (isKnownToBeOnAnotherShard(name)) {
-            // Told that the queue is missing, a core client would silently use one with the prefix "jms.queue.".
-            throw notFoundError(name);
-        }
+        // Told that the queue is missing, a core client would silently use one with the prefix "jms.queue.".
+        explainHidden(name);
         var missing = QueueConfiguration.of(name);
         QueueConfigurationUtils.applyDynamicDefaults(missing, new AddressSettings());
         return new QueueQueryResult(missing, 0, 0, false, false, null);
     }
 
-    /** Returns whether the address is on another shard, and the user is an operator, who may know that. */
-    private boolean isKnownToBeOnAnotherShard(SimpleString address) {
-        return security.owners().isForeign(security.owners().of(address.toString())) && security.isOperator(user);
+    /** Reports a hidden address as missing. */
+    AddressQueryResult queryHiddenAddress(SimpleString name) throws ActiveMQException {
+        explainHidden(name);
+        return new AddressQueryResult(name, null, -1, false, false, false, false, -1);
+    }
+
+    /** Reports that a hidden address is missing, and has no bindings. */
+    BindingQueryResult queryHiddenBindings(SimpleString address) throws ActiveMQException {
+        explainHidden(address);
+        return new BindingQueryResult(
+                false, null, List.of(), false, false, false, -1, false, false, null, false, 0, -1L);
+    }
+
+    /** Throws the reason why an address is hidden, if the user may know it. */
+    private void explainHidden(SimpleString address) throws ForeignTenantException {
+        var error = security.foreignTenantError(user, session.removePrefix(address));
+        if (error.isPresent()) {
+            throw error.get();
+        }
     }
 
     /**
@@ -167,11 +186,9 @@ record SessionNameResolver(
         if (address.isEmpty()) {
             return ActiveMQMessageBundle.BUNDLE.invalidQueueName(address);
         }
-        if (isKnownToBeOnAnotherShard(address)) {
-            return new ActiveMQAddressDoesNotExistException("address " + address + " belongs to tenant "
-                    + security.owners().of(address.toString())
-                    + ", which lives on another shard; log in with a credential of that tenant, or use one with --near "
-                    + address);
+        var explained = security.foreignTenantError(user, session.removePrefix(address));
+        if (explained.isPresent()) {
+            return explained.get();
         }
         return new ActiveMQAddressDoesNotExistException("there is no address " + address
                 + (tenant.isDefault() ? "" : "; those of this tenant begin with " + tenant.addressOf("")));

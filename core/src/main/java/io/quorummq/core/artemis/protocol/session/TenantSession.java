@@ -212,9 +212,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (address instanceof Remote remote) {
             return remote.owners().queryAddress(remote.name());
         }
-        return address instanceof Local
-                ? super.executeAddressQuery(name)
-                : new AddressQueryResult(name, null, -1, false, false, false, false, -1);
+        return address instanceof Local ? super.executeAddressQuery(name) : names.queryHiddenAddress(name);
     }
 
     @Override
@@ -224,11 +222,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (substitute.isPresent()) {
             return substitute.get();
         }
-        if (!isVisible(address)) {
-            return new BindingQueryResult(
-                    false, null, List.of(), false, false, false, -1, false, false, null, false, 0, -1L);
-        }
-        return super.executeBindingQuery(address);
+        return isVisible(address) ? super.executeBindingQuery(address) : names.queryHiddenBindings(address);
     }
 
     @Override

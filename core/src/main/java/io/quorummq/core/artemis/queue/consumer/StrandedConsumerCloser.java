@@ -28,15 +28,16 @@ record StrandedConsumerCloser(ActiveMQServer server) {
     private static final Duration DELAY = Duration.ofSeconds(1);
 
     /**
-     * Closes the connection if the queue's tenant is on several shards and the consumer still waits after the session's
-     * earlier packets, which may create the queue. The queue's name alone does not tell, because a subscription moves
-     * with its topic.
+     * Closes the connection if the queue's tenant is on several shards or has left the shard of an operator, and the consumer
+     * still waits after the session's earlier packets, which may create the queue. The queue's name alone does not tell,
+     * because a subscription moves with its topic.
      */
     void watch(ServerSessionPacketHandler handler, Channel channel, SimpleString queue, BooleanSupplier isWaiting) {
         var security = CredentialSecurityManager.of(server);
         var user = handler.getSession().getUsername();
         var owners = security.owners();
         if (!owners.hasRanges(security.tenantOf(user))
+                && security.foreignTenantError(user, queue).isEmpty()
                 && !(owners.hasRanges(owners.of(queue.toString())) && security.isVisibleTo(user, queue))) {
             return;
         }

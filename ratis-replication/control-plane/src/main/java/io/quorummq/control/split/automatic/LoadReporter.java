@@ -118,7 +118,8 @@ public final class LoadReporter implements NodeService {
         var withSessions = logins.separatedFromSessionsBy(tenant);
         return withSessions.isEmpty()
                 ? check.obstacle(tenant).or(() -> check.crossingRoute(tenant)).or(() -> check.leadingWildcard(tenant))
-                : Optional.of("the logins " + SplitProposer.listed(withSessions.stream())
-                        + " would lose their persistent MQTT sessions; end those sessions, or use 'quorummq shard split'");
+                : Optional.of(
+                        "the logins " + SplitProposer.listed(withSessions.stream())
+                                + " would lose their persistent MQTT sessions; end those sessions, or use 'quorummq shard split'");
     }
 }

@@ -54,6 +54,18 @@ final class LinkAcceptor implements ProtocolNegotiator {
             this.http2 = http2;
         }
 
+        /**
+         * Closes a connection that was accepted just before the port closed. gRPC's command to close it is lost if it
+         * is sent before the pipeline has a handler, and the server would then wait for the client to disconnect.
+         */
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // gRPC watches the channel's close future.
+        public void handlerAdded(ChannelHandlerContext context) {
+            if (!context.channel().parent().isOpen()) {
+                context.close();
+            }
+        }
+
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event instanceof ProtocolNegotiationEvent negotiation) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.replication.FreePort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
+import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +74,59 @@ final class LinkTransportTest {
                     .isInstanceOf(IOException.class)
                     .isNotInstanceOf(SocketTimeoutException.class);
             assertThat(server.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    @Test
+    void closesConnectionAcceptedJustBeforePortCloses() throws Exception {
+        var acceptor = new LinkTransport(null).acceptor();
+        var accepted = new CompletableFuture<Boolean>();
+        var mayBuildPipeline = new CompletableFuture<Boolean>();
+        var mayCloseConnections = new CompletableFuture<Boolean>();
+        var paused = new ProtocolNegotiator() {
+            @Override
+            public AsciiString scheme() {
+                return acceptor.scheme();
+            }
+
+            @Override
+            public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+                accepted.complete(true);
+                mayBuildPipeline.join();
+                return acceptor.newHandler(http2);
+            }
+
+            @Override
+            public void close() {
+                mayCloseConnections.join();
+                acceptor.close();
+            }
+        };
+        var boss = new NioEventLoopGroup(1);
+        var worker = new NioEventLoopGroup(1);
+        try (var client = new Socket()) {
+            server = builder()
+                    .channelType(NioServerSocketChannel.class)
+                    .bossEventLoopGroup(boss)
+                    .workerEventLoopGroup(worker)
+                    .protocolNegotiator(paused)
+                    .build()
+                    .start();
+            client.connect(new InetSocketAddress(address.host(), address.port()));
+            accepted.get(30, TimeUnit.SECONDS);
+
+            server.shutdownNow();
+            mayCloseConnections.complete(true);
+            // Once this task has run, gRPC has sent its command to the empty pipeline.
+            boss.submit(() -> {}).get(30, TimeUnit.SECONDS);
+            mayBuildPipeline.complete(true);
+
+            assertThat(server.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            mayCloseConnections.complete(true);
+            mayBuildPipeline.complete(true);
+            var unusedBoss = boss.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            var unusedWorker = worker.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         }
     }
 

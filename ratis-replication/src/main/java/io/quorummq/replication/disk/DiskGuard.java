@@ -228,7 +228,8 @@ public final class DiskGuard {
 
     private State recover(long free) throws Exception {
         var isWhole = !actions.isIncomplete();
-        if (isWhole && free >= space.transferMinFreeBytes()) {
+        // An incomplete replica may have moved to another node, which only an open node learns.
+        if (free >= (isWhole ? space.transferMinFreeBytes() : 2 * space.minFreeBytes())) {
             return reopen(free);
         }
         if (nanoTicker.getAsLong() - reopenAt < 0) {

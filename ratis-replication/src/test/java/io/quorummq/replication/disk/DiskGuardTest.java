@@ -160,13 +160,25 @@ final class DiskGuardTest {
         node.isNeeded = false;
         fillUntilClosed();
         node.isIncomplete = true;
-        node.free = 2_000;
+        node.free = 1_500;
 
         pass(Duration.ofSeconds(20));
         assertThat(node.events).containsExactly("refuse", "close", "refresh", "refresh");
 
         node.isNeeded = true;
         pass(Duration.ofSeconds(1));
+        assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
+    }
+
+    @Test
+    void incompleteNodeReopensWhenTwiceTheLimitIsFree() {
+        node.isNeeded = false;
+        fillUntilClosed();
+        node.isIncomplete = true;
+        node.free = 1_600;
+
+        pass(Duration.ofSeconds(1));
+
         assertThat(guard.state()).isEqualTo(DiskGuard.State.ROOMY);
     }
 

@@ -89,7 +89,7 @@ final class DefinitionsExportImportTest {
             assertThat(to.out("subscription show routed all")).contains("eu.#");
             assertThat(to.out("subscription show eu/news.été all")).contains("com.acme.news");
             assertThat(to.out("queue show com.acme.news")).containsPattern("visibilityTimeout +9");
-            assertThat(to.out("credential list --keys")).containsPattern("till SCRAM\\S+ roles=shop older-key=SCRAM");
+            assertThat(to.out("credential list --keys")).containsPattern("till ENC\\S+ roles=shop older-key=ENC");
             for (var key : List.of("keyOfTheTillUser1", "keyOfTheTillUser2")) {
                 new JmsConnectionFactory("amqp://127.0.0.1:" + second.port(Port.AMQP))
                         .createContext("till", key)

@@ -71,14 +71,14 @@ final class RemoteAdministrationTest {
         shell.out("credential add o.p@x --secret-key=keyOfTheTestUser --role shop --near orders", url);
         shell.out("credential set o.p@x --secret-key=secondKeyOfTheUser --overlap --role=", url);
         assertThat(shell.out("credential list --keys"))
-                .containsPattern("o.p@x SCRAM\\S+ roles= near=orders older-key=SCRAM");
+                .containsPattern("o.p@x ENC\\S+ roles= near=orders older-key=ENC");
         assertThat(shell.out("credential list", url).lines())
                 .containsExactlyInAnyOrderElementsOf(
                         shell.out("credential list").lines().toList());
         assertThat(shell.rows("credential list", url))
                 .containsExactlyInAnyOrderElementsOf(shell.rows("credential list"));
         shell.out("credential set o.p@x --near= --remove-older-key", url);
-        assertThat(shell.out("credential list --keys")).containsPattern("(?m)^o.p@x SCRAM\\S+ roles=$");
+        assertThat(shell.out("credential list --keys")).containsPattern("(?m)^o.p@x ENC\\S+ roles=$");
         assertThat(isKeyOf("o.p@x", "secondKeyOfTheUser")).isTrue();
 
         assertThat(shell.runExpecting(2, "credential list --keys", url).err()).contains("does not disclose keys");

@@ -262,7 +262,11 @@ final class ClientLoginTest {
             connect(client, "shop", "a-new-key");
             connect(client, "shop", "the-right-key");
             assertRejected(() -> connect(client, "shop", "another-key"));
-            assertRejected(() -> connect(client, "shop", both.secretKey()));
+            // The Artemis client takes a password of this form for a masked one, and fails to decode it.
+            assertThatThrownBy(() -> connect(client, "shop", both.secretKey()))
+                    .satisfiesAnyOf(
+                            failure -> assertThat(failure).isInstanceOf(JMSSecurityException.class),
+                            failure -> assertThat(failure).hasMessage("Password must be encrypted."));
 
             credentials.put("shop", both.withoutOlderKey());
             assertRejected(() -> connect(client, "shop", "the-right-key"));

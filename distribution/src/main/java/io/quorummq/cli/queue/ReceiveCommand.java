@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Receive messages from a queue of a running node and print their bodies.",
             "Without --delete, a message stays leased until its visibility timeout expires, and can then be received"
-                    + " again. The 'message' commands extend or end the lease."
+                    + " again. Each receive counts as a delivery attempt. The 'message' commands extend or end the lease."
         })
 public final class ReceiveCommand implements Callable<Integer> {
     private static final int BATCH = 16;

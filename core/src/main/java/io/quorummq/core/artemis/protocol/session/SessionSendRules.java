@@ -18,7 +18,6 @@ import io.quorummq.core.artemis.security.DelegatedLogin;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
-import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -86,8 +85,8 @@ record SessionSendRules(
     RoutingStatus fail(@Nullable Transaction tx, @Nullable SimpleString address, Message message, Exception rejection)
             throws Exception {
         MessageRouter.of(server).failSend(session.routerContext(), rejection);
-        if (rejection instanceof ActiveMQSecurityException denial) {
-            usage.connection().noteRejectedSend(denial);
+        if (rejection instanceof ActiveMQException known) {
+            usage.connection().noteRejectedSend(known);
         }
         var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
         new RejectedSends(server, session, admission.sendPolicy())
@@ -271,7 +270,6 @@ record SessionSendRules(
         if (message instanceof LargeServerMessage large) {
             large.deleteFile();
         }
-        usage.connection().noteRejectedSend(reason);
         return failTransaction(tx, reason);
     }
 

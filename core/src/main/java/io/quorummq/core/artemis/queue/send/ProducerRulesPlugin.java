@@ -54,10 +54,6 @@ public final class ProducerRulesPlugin implements SendStep {
             prepare(send);
         } catch (ActiveMQException refusal) {
             SendTransaction.fail(session, tx, refusal);
-            if ("STOMP".equals(session.getRemotingConnection().getProtocolName())) {
-                // Artemis' ERROR frame shows the rejected message, but not the reason.
-                message.putStringProperty("rejected-because", refusal.getMessage());
-            }
             throw refusal;
         }
     }

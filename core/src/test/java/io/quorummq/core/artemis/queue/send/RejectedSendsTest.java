@@ -272,22 +272,25 @@ final class RejectedSendsTest {
         }
     }
 
-    @Test
-    void stompMessageBecomesADeadLetterUnlessItAsksForAReceipt() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {2000, 200_000})
+    void stompMessageBecomesADeadLetterUnlessItAsksForAReceipt(int bytes) throws Exception {
+        var body = "x".repeat(bytes);
         for (var receipt : List.of("receipt:1\n", "")) {
             try (var socket = new Socket("127.0.0.1", engine.port())) {
                 socket.setSoTimeout(20_000);
                 var frames =
                         "CONNECT\naccept-version:1.2\nhost:mq\nlogin:%s\npasscode:%s\n\n\0SEND\ndestination:small\n%s\n%s\0"
-                                .formatted(CREDENTIAL.secretId(), CREDENTIAL.secretKey(), receipt, receipt + OVERSIZED);
+                                .formatted(CREDENTIAL.secretId(), CREDENTIAL.secretKey(), receipt, receipt + body);
                 socket.getOutputStream().write(frames.getBytes(UTF_8));
 
                 assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
-                        .contains("ERROR");
+                        .contains("ERROR", "maximum message size")
+                        .doesNotContain("CoreMessage[");
             }
         }
 
-        assertDeadLetter(OVERSIZED, "small", "maximum message size");
+        assertDeadLetter(body, "small", "maximum message size");
     }
 
     @ParameterizedTest

@@ -61,6 +61,11 @@ final class StompDestinations {
         }
         choosePrefixes(send);
         var destination = destinationOf(send);
+        if (send.hasHeader(Stomp.Headers.Send.DESTINATION_TYPE)
+                && session.getRoutingTypeFromPrefix(destination, null) != null) {
+            // Artemis would prefer the header, which a client may have copied from a MESSAGE frame.
+            headers.remove(Stomp.Headers.Send.DESTINATION_TYPE);
+        }
         var stated = statedType(send, Stomp.Headers.Send.DESTINATION_TYPE);
         if (stated == null
                 ? isTopicOnly(session.getAddress(destination))

@@ -20,7 +20,7 @@ import org.apache.qpid.proton.codec.ReadableBuffer;
  * The leader keeps what it has decoded, and the next one fails like a version whose decoder has a fault.
  */
 public final class DamagingPlugin implements ActiveMQServerPlugin {
-    static final String MARKER = "DAMAGE!";
+    public static final String MARKER = "DAMAGE!";
 
     /** The damaged bytes of each message that is not large, by its ID. */
     static final Map<String, byte[]> STORED = new ConcurrentHashMap<>();

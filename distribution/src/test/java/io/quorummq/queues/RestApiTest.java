@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cli.DamagingPlugin;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.config.Port;
 import io.quorummq.control.protocol.AdminCommands;
@@ -51,8 +52,7 @@ final class RestApiTest {
         <security-settings>
           <security-setting match="guarded"><permission type="send" roles="producer"/></security-setting>
         </security-settings>
-        <address-settings>
-          <address-setting match="prices"><default-last-value-key>key</default-last-value-key></address-setting>""";
+        <address-settings>""";
 
     private static TestNode node;
     private static Map<String, Object> document;
@@ -60,7 +60,13 @@ final class RestApiTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         node = new TestNode(
-                directory, xml -> TestNode.withRemoteConfiguration(xml).replace("<address-settings>", SETTINGS));
+                directory,
+                xml -> TestNode.withRemoteConfiguration(xml)
+                        .replace("<address-settings>", SETTINGS)
+                        .replace(
+                                "</broker-plugins>",
+                                "<broker-plugin class-name='" + DamagingPlugin.class.getName()
+                                        + "'/></broker-plugins>"));
         document = JsonValues.parse(send("GET /openapi.json", new byte[0]).body());
     }
 
@@ -301,11 +307,13 @@ final class RestApiTest {
     private static void manageQuarantine() throws Exception {
         try (var jms = new JmsConnectionFactory("amqp://127.0.0.1:" + node.port(Port.AMQP))
                 .createContext(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey())) {
-            // A last-value queue cannot read a key that is not a string.
             for (var key = 0; key < 40; key++) {
-                jms.createProducer().setProperty("key", key).send(jms.createQueue("prices"), "price " + key);
+                jms.createProducer()
+                        .setProperty("key", DamagingPlugin.MARKER)
+                        .send(jms.createQueue("prices"), "price " + key);
             }
         }
+        node.restartAfter(Duration.ZERO);
         var path = " /queues/prices/quarantine";
         var ids = await().atMost(PATIENCE)
                 .until(() -> members(call("GET" + path), "messages", "id"), all -> all.size() == 40);

@@ -25,13 +25,12 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ScheduledDeliveryHandler;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.collections.NodeStoreFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Extends Artemis' last-value queue with the operator's pause, a quarantine, safe moves and linear-time selectors. */
-final class EngineLastValueQueue extends LastValueQueue
+/** The last-value queue, with the operator's pause, a quarantine, safe moves and linear-time selectors. */
+final class EngineLastValueQueue extends ReplacingQueue
         implements PausableQueue,
                 QuarantiningQueue,
                 DeliveryPermit.Source,
@@ -55,18 +54,7 @@ final class EngineLastValueQueue extends LastValueQueue
             ActiveMQServer server,
             GateQueueFactory factory,
             EngineContext context) {
-        super(
-                configuration,
-                filter,
-                pages == null ? null : pages.getPagingStore(),
-                pages,
-                server.getScheduledPool(),
-                server.getPostOffice(),
-                server.getStorageManager(),
-                server.getAddressSettingsRepository(),
-                server.getExecutorFactory().getExecutor(),
-                server,
-                factory);
+        super(configuration, filter, pages, server, factory);
         this.isPausedByEngine = context.pauses(configuration);
         this.server = server;
         this.departures = new DepartureHandler(this, context.rulesAt(getAddress()), server, context);
@@ -108,7 +96,7 @@ final class EngineLastValueQueue extends LastValueQueue
             return;
         }
         var isReturning = ref.getSequence() > 0 || ref.getDeliveryCount() > 0;
-        var key = ref.getLastValueProperty();
+        var key = keyOf(ref);
         var isReplaced = isReturning && key != null && getLastValueKeys().contains(key);
         var isDue = ref.getScheduledDeliveryTime() == 0;
         super.addHead(ref, scheduling && isDue && !isReplaced);
@@ -150,8 +138,7 @@ final class EngineLastValueQueue extends LastValueQueue
             DepageLock.runWithLock(this, () -> discarded.set(discardUnreadableOnPages()));
         }
         // Artemis would fail at an unreadable message that is still on its page.
-        var readable = new PredicateMessageFilter(
-                message -> quarantine.isReadable(message) && (filter == null || filter.match(message)));
+        var readable = MessageProbe.readable(filter);
         return RemovalReasons.during(
                         MessageEnd.PURGED, () -> super.deleteMatchingReferences(flushLimit, readable, reason))
                 + (filter == null ? discarded.get() + quarantine.discardAll() : 0);

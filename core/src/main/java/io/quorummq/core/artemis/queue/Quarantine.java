@@ -15,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
-import org.apache.activemq.artemis.api.core.ActiveMQPropertyConversionException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
@@ -59,25 +58,9 @@ public final class Quarantine {
 
     /** Takes the message if it cannot be read, and returns whether it did. */
     boolean holdIfUnreadable(MessageReference ref) {
-        var fault = ref.isAlreadyAcked() ? Optional.<String>empty() : faultOf(ref);
+        var fault = ref.isAlreadyAcked() ? Optional.<String>empty() : MessageProbe.faultOf(ref.getMessage());
         fault.ifPresent(reason -> hold(new Entry(ref, reason)));
         return fault.isPresent();
-    }
-
-    boolean isReadable(Message message) {
-        return faultOf(MessageReference.Factory.createReference(message, queue)).isEmpty();
-    }
-
-    private Optional<String> faultOf(MessageReference ref) {
-        var fault = MessageProbe.faultOf(ref.getMessage());
-        if (fault.isEmpty() && queue instanceof EngineLastValueQueue) {
-            try {
-                ref.getLastValueProperty();
-            } catch (ClassCastException | ActiveMQPropertyConversionException e) {
-                return Optional.of("the last-value property is not a string");
-            }
-        }
-        return fault;
     }
 
     private synchronized void hold(Entry entry) {
@@ -154,7 +137,7 @@ public final class Quarantine {
             throw new ActiveMQAddressFullException("queue " + queue.getName() + " is full and would drop the message");
         }
         var copy = MessageRecords.decodeAgain(entry.get().ref().getMessage(), server.getStorageManager());
-        var isReadable = isReadable(copy);
+        var isReadable = MessageProbe.faultOf(copy).isEmpty();
         if (isReadable && remove(id, copy)) {
             return Retry.RELEASED;
         }

@@ -28,9 +28,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Date;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -241,22 +243,39 @@ final class QuarantineTest {
         }
     }
 
-    @Test
-    void lastValueQueueQuarantinesAKeyThatIsNoString() throws Exception {
-        try (var engine = TestEngine.inMemory(home);
-                var client = new AmqpClient(engine)) {
-            var queue = (QuarantiningQueue) engine.server()
+    @ParameterizedTest
+    @ValueSource(strings = {"", TestEngine.PAGING})
+    void lastValueKeyOfAnyTypeReplacesItsPredecessor(String settings) throws Exception {
+        var bytes = new byte[] {1};
+        var keys = List.of(4711, 4712L, true, 1.5, 'c', "text", bytes, UUID.randomUUID(), new Date(1), new Date(2));
+        try (var engine = TestEngine.with(home, settings);
+                var amqp = new AmqpClient(engine);
+                var core = engine.core()) {
+            var queue = engine.server()
                     .createQueue(QueueConfiguration.of("prices")
                             .setRoutingType(RoutingType.ANYCAST)
                             .setLastValueKey("key"));
+            var session = core.createSession();
+            for (var key : List.of(4711, "4712", bytes)) {
+                var message = session.createTextMessage("of core");
+                ((ActiveMQMessage) message).getCoreMessage().putObjectProperty("key", key);
+                session.createProducer(session.createQueue("prices")).send(message);
+            }
+            for (var body : List.of("old", "new")) {
+                for (var key : keys) {
+                    amqp.send("prices", Message.create(body).durable(true).property("key", key));
+                }
+            }
 
-            client.send("prices", Message.create("odd").property("key", 1));
-            client.send("prices", Message.create("usual").property("key", "a"));
-
-            var received = client.connection().openReceiver("prices").receive(30, TimeUnit.SECONDS);
-            assertThat(received.<String>message().body()).isEqualTo("usual");
-            assertThat(queue.quarantine().count()).isOne();
-            assertThat(queue.deleteAllReferences()).isOne();
+            await().untilAsserted(() -> assertThat(queue.getMessageCount()).isEqualTo(keys.size()));
+            var receiver = amqp.connection().openReceiver("prices");
+            var received = new ArrayList<Object>();
+            while (received.size() < keys.size()) {
+                var message = receiver.receive(30, TimeUnit.SECONDS).<String>message();
+                assertThat(message.body()).isEqualTo("new");
+                received.add(message.property("key"));
+            }
+            assertThat(received).startsWith(4711, 4712L, true);
         }
     }
 
@@ -267,13 +286,15 @@ final class QuarantineTest {
                     .createQueue(QueueConfiguration.of("prices")
                             .setRoutingType(RoutingType.ANYCAST)
                             .setLastValueKey("key"));
-            queue.pause();
+            queue.pause(true);
             queue.getPagingStore().startPaging();
             try (var client = new AmqpClient(engine)) {
-                for (var key : List.of(1, "a", 2, 3, "b")) {
+                for (var key : List.of(MARKER, "a", MARKER, MARKER, "b")) {
                     client.send("prices", Message.create("price").durable(true).property("key", key));
                 }
             }
+            engine.restart(() -> editFiles(true));
+            queue = engine.server().locateQueue("prices");
             assertThat(((QuarantiningQueue) queue).quarantine().count()).isZero();
 
             assertThat(queue.deleteAllReferences()).isEqualTo(5);

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.BareSections;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
+import io.quorummq.core.artemis.message.unreadable.MessageProbe;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.send.ProducerRulesPlugin;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
@@ -62,7 +63,9 @@ public final class JmsHalfMessageHandler {
     public static boolean isRequest(Message message) {
         try {
             var step = stepOf(message);
-            return step != null && !QUERY.equals(step.toString());
+            return step != null
+                    && !QUERY.equals(step.toString())
+                    && MessageProbe.faultOf(message).isEmpty();
         } catch (RuntimeException | StackOverflowError malformed) {
             return false; // A later step rejects the message for that.
         }

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.protocol.mqtt;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
+import io.quorummq.core.artemis.queue.ReplacingQueue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,6 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +99,7 @@ final class SubscriptionStore {
     /** Returns the client ids whose stored subscriptions Artemis has skipped. Must be called before clients connect. */
     Set<String> unreadableClientIds() {
         var clientIds = new HashSet<String>();
-        if (store instanceof LastValueQueue queue) {
+        if (store instanceof ReplacingQueue queue) {
             queue.getLastValueKeys().forEach(key -> clientIds.add(key.toString()));
         }
         clientIds.removeAll(all().keySet());

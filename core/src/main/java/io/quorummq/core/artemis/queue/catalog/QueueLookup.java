@@ -25,7 +25,6 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -159,7 +158,7 @@ public final class QueueLookup {
         if (queue.isNonDestructive()) {
             return "a non-destructive queue, which CMQ does not support";
         }
-        if (queue instanceof LastValueQueue) {
+        if (queue.getLastValueKey() != null && !queue.getLastValueKey().isEmpty()) {
             return "a last-value queue, which CMQ does not support";
         }
         if (queue.getRoutingType() == RoutingType.MULTICAST) {

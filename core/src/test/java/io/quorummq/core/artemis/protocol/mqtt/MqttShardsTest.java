@@ -25,6 +25,7 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.MqttTestFixture;
 import io.quorummq.core.artemis.engine.RawMqttClient;
+import io.quorummq.core.artemis.queue.ReplacingQueue;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.QueueAttributes;
 import java.io.IOException;
@@ -38,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -252,7 +252,7 @@ final class MqttShardsTest {
     }
 
     private static boolean hasStoredSubscriptions(String clientId) {
-        var store = (LastValueQueue) Objects.requireNonNull(queue(0, "$sys.mqtt.sessions"));
+        var store = (ReplacingQueue) Objects.requireNonNull(queue(0, "$sys.mqtt.sessions"));
         return store.getLastValueKeys().contains(SimpleString.of(clientId));
     }
 

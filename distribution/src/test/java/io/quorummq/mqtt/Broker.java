@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.mqtt;
+
+import io.quorummq.core.credential.Credential;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+
+/** One side of the comparison. */
+interface Broker {
+    /** Returns where the next connection goes. */
+    InetSocketAddress endpoint();
+
+    Credential login();
+
+    AddressSetting setting();
+
+    /** Returns how long a packet may take before it counts as missing. */
+    Duration patience();
+
+    /** Returns when the broker serves clients again. */
+    void interrupt(Interruption kind) throws Exception;
+
+    /** Returns the number of messages in each queue of a subscription, as far as the broker tells. */
+    Map<String, Long> stored() throws Exception;
+
+    /** An event that ends all connections. */
+    enum Interruption {
+        RESTART,
+        CRASH,
+        LEADER_TRANSFER,
+        LEADER_CRASH
+    }
+}

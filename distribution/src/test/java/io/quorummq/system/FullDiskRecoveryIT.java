@@ -50,6 +50,45 @@ class FullDiskRecoveryIT {
     }
 
     @Test
+    void nodeWhoseOwnLogsHaveTakenTheReserveDeletesThem() throws Exception {
+        cluster(1).use(cluster -> {
+            var node = startWithBacklog(cluster).get(0);
+            node.kill();
+            var log = node.home().resolve("log");
+            Files.move(log, node.home().resolve("earlier-log"));
+            var moved = Files.createDirectory(node.data().resolve("log"));
+            Files.createSymbolicLink(log, moved);
+            var audit = Files.write(moved.resolve("audit-2026-01-01-1.log.gz"), new byte[1 << 10]);
+            Files.move(node.data().resolve("reserve"), moved.resolve("quorummq-2026-01-01-1.log.gz"));
+            node.disk().fill();
+
+            node.start();
+
+            assertServesConsumersUntilAPurgeAdmitsProducers(cluster);
+            assertThat(audit).exists();
+        });
+    }
+
+    @Test
+    void producersOfUnpagedMessagesLeaveRoomForACompaction() throws Exception {
+        cluster(1, "-Xmx2g").use(cluster -> {
+            var node = startWithBacklog(cluster, "-1").get(0);
+            await().untilAsserted(() -> assertThat(node.metric("quorummq_disk_min_free_bytes"))
+                    .isGreaterThan((MIN_FREE_MEGABYTES + 15L) << 20));
+
+            node.disk().fillUntil((MIN_FREE_MEGABYTES + 15L) << 20);
+            try (var cmq = cluster.cmq(node)) {
+                await().atMost(TestCluster.PATIENCE)
+                        .untilAsserted(() -> assertThatThrownBy(() -> cmq.sendMessage(BACKLOG, "more", Duration.ZERO)
+                                        .get(60, TimeUnit.SECONDS))
+                                .hasStackTraceContaining("min-disk-free"));
+            }
+
+            assertServesConsumersUntilAPurgeAdmitsProducers(cluster);
+        });
+    }
+
+    @Test
     void threeNodesThatCloseTogetherAllReturn() throws Exception {
         cluster(3).use(cluster -> {
             var nodes = startWithBacklog(cluster);
@@ -66,9 +105,13 @@ class FullDiskRecoveryIT {
         });
     }
 
-    /** Leaves the interval of the checkpoints at its default. */
     private TestCluster cluster(int nodes) {
-        return new TestCluster(TestCluster.in(directory)
+        return cluster(nodes, "-Xmx256m");
+    }
+
+    /** Leaves the interval of the checkpoints at its default. */
+    private TestCluster cluster(int nodes, String heap) {
+        return new TestCluster(TestCluster.in(directory, heap)
                 .settings()
                 .withProperties(Map.of("quorummq.raft.checkpoint.interval.seconds", "60"))
                 .withNodes(nodes)
@@ -77,10 +120,14 @@ class FullDiskRecoveryIT {
     }
 
     private static List<LocalNode> startWithBacklog(LocalCluster cluster) throws Exception {
+        return startWithBacklog(cluster, "1M");
+    }
+
+    private static List<LocalNode> startWithBacklog(LocalCluster cluster, String unpagedMax) throws Exception {
         for (var node : cluster.nodes()) {
             var xml = new BrokerXmlEditor(node.home());
             xml.replace("<min-disk-free>[^<]*<", "<min-disk-free>" + MIN_FREE_MEGABYTES + "M<");
-            xml.replace("<max-size-bytes>[^<]*<", "<max-size-bytes>1M<");
+            xml.replace("<max-size-bytes>[^<]*<", "<max-size-bytes>" + unpagedMax + "<");
         }
         cluster.startAll();
         cluster.awaitHealthy(TestCluster.PATIENCE);

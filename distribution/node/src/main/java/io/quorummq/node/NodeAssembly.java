@@ -326,7 +326,7 @@ final class NodeAssembly {
                 peers,
                 node.threads(),
                 node.random());
-        var disk = new DiskSpaceMonitor(shards, data, node.configuration(), HaltHandler.process());
+        var disk = new DiskSpaceMonitor(shards, data, node.home().log(), node.configuration(), HaltHandler.process());
         var splits = new Splits(
                 node.self(),
                 shards,

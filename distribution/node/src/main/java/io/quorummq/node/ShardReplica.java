@@ -179,7 +179,9 @@ final class ShardReplica implements ManagedReplica {
                                 new ShardHistory(shared.shards(), featureLevel())
                                         .firstStorageId(
                                                 files, shard, node.wall().instant()))
-                        .fullWhile(shard.raft()::isMajorityFull),
+                        .fullWhile(
+                                shard.raft()::isMajorityFull,
+                                shared.disk().space().compactionBytes()),
                 shared.metadata().credentials(),
                 shard.queueClock(),
                 node.random(),

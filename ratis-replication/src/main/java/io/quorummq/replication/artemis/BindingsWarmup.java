@@ -4,6 +4,7 @@ package io.quorummq.replication.artemis;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.File;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -51,7 +52,7 @@ public record BindingsWarmup(Storage storage, LeaderFiles files, BooleanSupplier
 
     private void load(Engine engine) throws Exception {
         var manager =
-                new ReplicatedStorageManager(engine, new FencingErrorListener(files), new File("."), 0, () -> false);
+                new ReplicatedStorageManager(engine, new FencingErrorListener(files), ShardDisk.alone(Path.of(".")), 0);
         manager.start();
         try {
             var queues = new ArrayList<QueueBindingInfo>();

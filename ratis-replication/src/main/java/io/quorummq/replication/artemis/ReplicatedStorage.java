@@ -4,10 +4,12 @@ package io.quorummq.replication.artemis;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.store.FileTable;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
@@ -22,11 +24,14 @@ public final class ReplicatedStorage implements Storage {
      */
     private static final int JOURNAL_POOL_FILES = 10;
 
+    /** The current file and two spare ones. */
+    private static final int JOURNAL_FILES_WHEN_EMPTY = 3;
+
     private final FencingErrorListener errors;
     private final UUID group;
     private final Path disk;
     private final long firstId;
-    private BooleanSupplier isMajorityFull = () -> false;
+    private ShardDisk shardDisk;
 
     /**
      * Creates the storage.
@@ -42,12 +47,24 @@ public final class ReplicatedStorage implements Storage {
         this.errors = new FencingErrorListener(files);
         this.group = group;
         this.disk = disk;
+        this.shardDisk = ShardDisk.alone(disk);
     }
 
-    /** Makes the engine reject producers also while the disks of the other replicas are full. Must precede its start. */
-    public ReplicatedStorage fullWhile(BooleanSupplier isMajorityFull) {
-        this.isMajorityFull = isMajorityFull;
+    /**
+     * Makes the engine reject producers also while the disks of the other replicas are full, and before they take the room that the
+     * node keeps for compactions. Must precede the engine's start.
+     */
+    public ReplicatedStorage fullWhile(BooleanSupplier isMajorityFull, LongSupplier compactionBytes) {
+        shardDisk = new ShardDisk(disk, isMajorityFull, compactionBytes);
         return this;
+    }
+
+    /** Returns the free space for compacting a replica's message journal, whose copy takes room in the Raft log too. */
+    public static long compactionBytes(FileTable files) {
+        return 2
+                * files.lengths(ReplicatedStorageManager.MESSAGES + "/activemq-data")
+                        .skip(JOURNAL_FILES_WHEN_EMPTY)
+                        .sum();
     }
 
     @Override
@@ -55,7 +72,7 @@ public final class ReplicatedStorage implements Storage {
         var config = engine.server().getConfiguration();
         enforceReplicationSettings(config);
         requireSameFileSize(errors.files(), config.getJournalFileSize());
-        return new ReplicatedStorageManager(engine, errors, disk.toFile(), firstId, isMajorityFull);
+        return new ReplicatedStorageManager(engine, errors, shardDisk, firstId);
     }
 
     /**

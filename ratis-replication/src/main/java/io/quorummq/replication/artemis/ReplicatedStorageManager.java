@@ -9,12 +9,10 @@ import io.quorummq.replication.artemis.ReplicatedFileFactory.WritePolicy;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
@@ -43,11 +41,10 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     static final int BINDINGS_FILE_BYTES = 1 << 20;
     private static final int BINDINGS_FILES_MIN = 2;
 
-    private final File local;
+    private final ShardDisk disk;
     private final LeaderFiles files;
     private final long pruneAfterBytes;
     private final long firstId;
-    private final BooleanSupplier isMajorityFull;
 
     /** Set by {@link #init}, so an initializer would overwrite it. */
     private @Nullable ArtemisExecutor appends;
@@ -55,17 +52,11 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     /** The IDs of new queues, keyed by the transaction that Artemis has yet to commit. */
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
 
-    ReplicatedStorageManager(
-            Storage.Engine engine,
-            FencingErrorListener errors,
-            File local,
-            long firstId,
-            BooleanSupplier isMajorityFull) {
+    ReplicatedStorageManager(Storage.Engine engine, FencingErrorListener errors, ShardDisk disk, long firstId) {
         super(engine, errors);
-        this.local = local;
+        this.disk = disk;
         this.files = errors.files();
         this.firstId = firstId;
-        this.isMajorityFull = isMajorityFull;
         // The page cache is still empty while the journal is loaded, so its share of the heap can be used.
         this.pruneAfterBytes = engine.paging().budget().bytes(Share.PAGE_CACHE);
     }
@@ -120,12 +111,8 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
         largeMessagesFactory = new ReplicatedFileFactory(errors, LARGE_MESSAGES, names, WritePolicy.OF_ONE_SENDER);
     }
 
-    /** Followers report only their space above the limit, so a majority below it is assumed to have half of the limit. */
     private long freeBytes() {
-        var free = local.getUsableSpace();
-        return isMajorityFull.getAsBoolean()
-                ? Math.min(free, DiskLimit.of(config).nodeFreeBytes() / 2)
-                : free;
+        return disk.bytesForCompaction(DiskLimit.of(config).nodeFreeBytes());
     }
 
     @Override
@@ -191,7 +178,12 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
 
     @Override
     protected File disk() {
-        return local;
+        return disk.directory().toFile();
+    }
+
+    @Override
+    protected long usableBytes() {
+        return disk.usableBytes();
     }
 
     @Override
@@ -202,7 +194,7 @@ final class ReplicatedStorageManager extends SettingsCheckingStorageManager {
     /** Monitors the disk of the replicated files, because that is the disk that can fill up. */
     @Override
     public void injectMonitor(FileStoreMonitor monitor) throws Exception {
-        monitor.addStore(new ShardFileStore(Files.getFileStore(local.toPath()), isMajorityFull));
+        monitor.addStore(new ShardFileStore(disk));
         monitor.addCallback((usable, total, isWithinLimit, type) -> {
             if (!isWithinLimit) {
                 ((DiskAwareJournal) originalMessageJournal).freeSpace();

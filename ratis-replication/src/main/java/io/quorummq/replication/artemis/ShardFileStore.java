@@ -3,23 +3,23 @@ package io.quorummq.replication.artemis;
 
 import java.io.IOException;
 import java.nio.file.FileStore;
+import java.nio.file.Files;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
-import java.util.function.BooleanSupplier;
 
 /** The leader's disk as Artemis monitors it. It has no usable space while the disks of a majority of the replicas are full. */
 final class ShardFileStore extends FileStore {
     private final FileStore local;
-    private final BooleanSupplier isMajorityFull;
+    private final ShardDisk disk;
 
-    ShardFileStore(FileStore local, BooleanSupplier isMajorityFull) {
-        this.local = local;
-        this.isMajorityFull = isMajorityFull;
+    ShardFileStore(ShardDisk disk) throws IOException {
+        this.local = Files.getFileStore(disk.directory());
+        this.disk = disk;
     }
 
     @Override
-    public long getUsableSpace() throws IOException {
-        return isMajorityFull.getAsBoolean() ? 0 : local.getUsableSpace();
+    public long getUsableSpace() {
+        return disk.isMajorityFull().getAsBoolean() ? 0 : disk.usableBytes();
     }
 
     @Override

@@ -89,6 +89,11 @@ public final class DiskGuard {
 
         /** Replaces the files of the closed node with those of another, if that leaves enough free space. */
         void refresh() throws Exception;
+
+        /** Deletes the oldest of the node's own log files on this disk, and returns whether there was one. */
+        default boolean deleteOldestLog() throws IOException {
+            return false;
+        }
     }
 
     public DiskGuard(DiskSpace space, Reserve reserve, Actions actions, LongSupplier nanoTicker) {
@@ -110,6 +115,7 @@ public final class DiskGuard {
 
     /** Makes room for a process that starts on a nearly full disk, or waits for it. Must precede the opening of its replicas. */
     public void beforeStart(Poller.Sleeper sleeper) throws IOException, InterruptedException {
+        deleteLogsIfExhausted();
         for (drawOnReserve(); free() < space.startMinFreeBytes(); drawOnReserve()) {
             if (logged.add("start")) {
                 log.error(
@@ -169,13 +175,13 @@ public final class DiskGuard {
         }
         refillReserve();
         if (state == State.ROOMY) {
-            return free < space.minFreeBytes() ? enterLow(free) : State.ROOMY;
+            return free < space.producersMinFreeBytes() ? enterLow(free) : State.ROOMY;
         }
         if (free < floorBytes) {
             return close(free);
         }
         // The margin keeps the state from flapping.
-        return free() >= space.minFreeBytes() + space.minFreeBytes() / 8 ? resumeSends() : State.LOW;
+        return free() >= space.producersMinFreeBytes() + space.minFreeBytes() / 8 ? resumeSends() : State.LOW;
     }
 
     private void refillReserve() {
@@ -208,7 +214,8 @@ public final class DiskGuard {
     }
 
     private String shortage(long free) {
-        return "only " + megabytes(free) + " MB are free on the disk, less than " + megabytes(space.minFreeBytes());
+        return "only " + megabytes(free) + " MB are free on the disk, less than "
+                + megabytes(space.producersMinFreeBytes());
     }
 
     private State close(long free) throws Exception {
@@ -236,6 +243,7 @@ public final class DiskGuard {
             return State.CLOSED;
         }
         reopenAt = after(REOPEN_PAUSE_MIN);
+        deleteLogsIfExhausted();
         var room = room();
         if (room < space.reopenMinFreeBytes()) {
             if (logged.add("exhausted")) {
@@ -259,6 +267,14 @@ public final class DiskGuard {
             }
         }
         return State.CLOSED;
+    }
+
+    /** The node's own logs grow while it is closed too, and must not keep it closed. */
+    private void deleteLogsIfExhausted() throws IOException {
+        var hasMore = true;
+        while (hasMore && room() < 2 * space.reopenMinFreeBytes()) {
+            hasMore = actions.deleteOldestLog();
+        }
     }
 
     private void drawOnReserve() throws IOException {

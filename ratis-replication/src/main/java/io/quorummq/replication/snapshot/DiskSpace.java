@@ -9,15 +9,26 @@ import java.util.function.LongSupplier;
  *
  * @param freeBytes supplies the space that this process can still use
  * @param minFreeBytes the free space below which producers are rejected
+ * @param compactionBytes the further free space that producers must leave, so that every journal can be compacted
  */
-public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
+public record DiskSpace(LongSupplier freeBytes, long minFreeBytes, LongSupplier compactionBytes) {
     private static final long LOG_HEADROOM_BYTES = 256L << 20;
     private static final long REOPEN_BYTES_MAX = 8L << 20;
     private static final long PARTIAL_RESERVE_BYTES_MAX = 64L << 20;
 
+    /** Creates the space of a disk that needs no room for compactions. */
+    public DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
+        this(freeBytes, minFreeBytes, () -> 0);
+    }
+
+    /** Returns the free space below which producers are rejected now. */
+    public long producersMinFreeBytes() {
+        return minFreeBytes + compactionBytes.getAsLong();
+    }
+
     /** Returns whether retaining log entries that no replica has asked for could soon get producers rejected. */
     public boolean isLow() {
-        return freeBytes.getAsLong() - LOG_HEADROOM_BYTES < minFreeBytes;
+        return freeBytes.getAsLong() - LOG_HEADROOM_BYTES < producersMinFreeBytes();
     }
 
     /**
@@ -34,7 +45,7 @@ public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
      */
     public OptionalLong successorSpareBytes() {
         var free = freeBytes.getAsLong();
-        if (free >= minFreeBytes) {
+        if (free >= producersMinFreeBytes()) {
             return OptionalLong.empty();
         }
         return OptionalLong.of(free < minFreeBytes / 2 ? 0 : minFreeBytes);
@@ -67,7 +78,7 @@ public record DiskSpace(LongSupplier freeBytes, long minFreeBytes) {
 
     /** Returns the number of bytes that can still be written before producers are rejected. */
     public long spareBytes() {
-        return Math.max(0, freeBytes.getAsLong() - minFreeBytes);
+        return Math.max(0, freeBytes.getAsLong() - producersMinFreeBytes());
     }
 
     /** Returns the number of bytes that a snapshot transfer may write now, which is negative if it must free some. */

@@ -6,6 +6,7 @@ import io.quorummq.replication.store.ApplyResult;
 import io.quorummq.replication.store.Checkpoint;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.Entry;
+import io.quorummq.replication.store.FileTable;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
 import io.quorummq.replication.store.StoreSettings;
@@ -82,6 +83,11 @@ public final class StoreState implements ReplicatedState, Replica {
     @Override
     public Optional<Replica> replica() {
         return Optional.of(this);
+    }
+
+    /** Returns the table of the files, unless they are closed. */
+    public Optional<FileTable> openFiles() {
+        return Optional.ofNullable(opened).map(open -> open.store.table());
     }
 
     @Override

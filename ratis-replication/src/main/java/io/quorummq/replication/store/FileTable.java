@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,12 @@ public final class FileTable {
         var view = new TreeMap<FileName, FileId>();
         names.forEach((name, file) -> view.put(name, file.id()));
         return view;
+    }
+
+    /** Returns the lengths of the files whose names begin with the prefix. */
+    public LongStream lengths(String prefix) {
+        return names.subMap(new FileName(prefix), new FileName(prefix + Character.MAX_VALUE)).values().stream()
+                .mapToLong(StoredFile::length);
     }
 
     StoredFile live(FileId file) {

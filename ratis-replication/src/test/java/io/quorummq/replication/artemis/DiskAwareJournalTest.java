@@ -62,7 +62,7 @@ final class DiskAwareJournalTest {
         var fixture = new EngineFixture(directory.resolve("home"))
                 .with("<journal-file-size>" + FILE_BYTES
                         + "</journal-file-size><disk-scan-period>20</disk-scan-period>");
-        try (var engine = fixture.engine(fixture.storage(log.files()).fullWhile(isFull::get))) {
+        try (var engine = fixture.engine(fixture.storage(log.files()).fullWhile(isFull::get, () -> 0))) {
             engine.start();
             try (var connection = fixture.core()) {
                 var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);

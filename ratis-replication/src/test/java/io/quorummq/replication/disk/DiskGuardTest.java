@@ -194,6 +194,32 @@ final class DiskGuardTest {
     }
 
     @Test
+    void producersLeaveRoomForACompaction() {
+        var compacting = new DiskGuard(new DiskSpace(() -> node.free, 800, () -> 1_000), node, node, () -> nanos);
+        node.reserved = RESERVE;
+
+        node.free = 1_800;
+        compacting.tick();
+        assertThat(node.events).isEmpty();
+        node.free = 1_799;
+        compacting.tick();
+        assertThat(node.events).containsExactly("refuse");
+    }
+
+    @Test
+    void nodeWhoseLogsHaveUsedUpTheReserveDeletesAsFewAsItNeeds() {
+        fillUntilClosed();
+        node.reserved = 0;
+        node.free = 0;
+        node.logFiles = 9;
+
+        pass(Duration.ofSeconds(2));
+
+        assertThat(node.events).contains("open");
+        assertThat(node.logFiles).isEqualTo(4);
+    }
+
+    @Test
     void processThatStartsWithoutAnyRoomWaitsForIt() throws Exception {
         guard.beforeStart(time -> node.free++);
 
@@ -267,6 +293,7 @@ final class DiskGuardTest {
         long free;
         long logBytes;
         long reserved;
+        int logFiles;
         boolean failing;
         boolean isIncomplete;
         boolean isNeeded = true;
@@ -295,6 +322,16 @@ final class DiskGuardTest {
         @Override
         public long logBytes() {
             return logBytes;
+        }
+
+        @Override
+        public boolean deleteOldestLog() {
+            if (logFiles == 0) {
+                return false;
+            }
+            logFiles--;
+            free += 10;
+            return true;
         }
 
         @Override

@@ -58,6 +58,15 @@ final class BodySpace {
         require(Use.COPY, bodyBytes + Math.min(bodyBytes, LOG_BYTES_MAX), bodyBytes);
     }
 
+    boolean rejectsCopies() {
+        return storage.usableBytes() < floorBytes(Use.COPY);
+    }
+
+    private long floorBytes(Use use) {
+        var required = limit.keptFreeBytes(storage.disk()::getTotalSpace);
+        return use == Use.COPY ? required / 4 * 3 : required;
+    }
+
     void mark(SequentialFile file, Use use) {
         uses.put(file, use);
     }
@@ -91,12 +100,10 @@ final class BodySpace {
      * so it only decides when to wait for an exact one.
      */
     private void require(Use use, long extraBytes, long bodyBytes) throws IOException, ActiveMQAddressFullException {
-        var disk = storage.disk();
-        var required = limit.keptFreeBytes(disk::getTotalSpace);
-        var floor = use == Use.COPY ? required / 4 * 3 : required;
+        var floor = floorBytes(use);
         while (true) {
             var known = counted.get();
-            var free = disk.getUsableSpace();
+            var free = storage.usableBytes();
             if (free - 2 * (announced.get() - known) - extraBytes >= floor) {
                 return;
             }

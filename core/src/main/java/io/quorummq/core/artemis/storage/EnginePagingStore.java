@@ -486,8 +486,14 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
         return message.getUserContext(DroppedAt.class) instanceof DroppedAt dropped ? dropped.addresses() : List.of();
     }
 
-    /** Returns whether the address is full and would fail the transaction of a message that arrives now. */
+    /**
+     * Returns whether a message that leaves a queue cannot come here now. A full address would fail its transaction, and the copies
+     * from many subscriptions could fill the disk.
+     */
     public boolean rejectsMessages() {
+        if (getStorageManager() instanceof EngineStorageManager storage && storage.rejectsCopies()) {
+            return true;
+        }
         return switch (getAddressFullMessagePolicy()) {
             case FAIL -> isFull();
             case PAGE -> isPageFull() && getPageFullMessagePolicy() == PageFullMessagePolicy.FAIL;

@@ -44,6 +44,16 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
         return config.getLargeMessagesLocation();
     }
 
+    /** Returns the free space of that disk which messages may take. */
+    protected long usableBytes() {
+        return disk().getUsableSpace();
+    }
+
+    /** Returns whether the disk is too full even for the broker's own copies of messages. */
+    boolean rejectsCopies() {
+        return space.rejectsCopies();
+    }
+
     /** Waits until all earlier writes to large messages take their space on the disk. */
     protected void awaitWrites() throws IOException {}
 

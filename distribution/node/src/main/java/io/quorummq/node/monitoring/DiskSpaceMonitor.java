@@ -12,6 +12,7 @@ import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.core.thread.Threads;
+import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.consensus.HaltHandler;
 import io.quorummq.replication.disk.DiskGuard;
 import io.quorummq.replication.disk.LowDiskActions;
@@ -51,6 +52,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     private static final String NO_SPACE = "No space left on device";
 
     private final Shards shards;
+    private final ExpendableLogs logs;
     private final BrokerConfiguration configuration;
     private final HaltHandler process;
     private final LongSupplier freeBytes;
@@ -60,6 +62,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     private final ScheduledExecutorService timer = Threads.timer("disk-watch");
     private volatile Optional<String> trouble = Optional.empty();
     private volatile boolean isFull;
+    private volatile long compactionBytes;
 
     /** The ports on which closed replicas still report their status, by shard. */
     private final Map<Integer, StandalonePort> standalone = new HashMap<>();
@@ -70,7 +73,9 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
      * @param configuration provides the disk limit; the node stops participating below a quarter of its
      *     {@code min-disk-free}
      */
-    public DiskSpaceMonitor(Shards shards, Path data, BrokerConfiguration configuration, HaltHandler process) {
+    public DiskSpaceMonitor(
+            Shards shards, Path data, Path logs, BrokerConfiguration configuration, HaltHandler process) {
+        this.logs = new ExpendableLogs(logs, data);
         this.shards = shards;
         this.process = process;
         this.configuration = configuration;
@@ -106,9 +111,11 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
         Gauge.builder("quorummq.disk.size.bytes", sizeBytes::getAsLong)
                 .description("Total size of the file system that contains data/")
                 .register(registry);
-        Gauge.builder("quorummq.disk.min.free.bytes", () -> configuration.requiredFreeBytes(sizeBytes.getAsLong()))
+        Gauge.builder(
+                        "quorummq.disk.min.free.bytes",
+                        () -> configuration.requiredFreeBytes(sizeBytes.getAsLong()) + compactionBytes)
                 .description("Free space below which producers are rejected, derived from min-disk-free or"
-                        + " max-disk-usage")
+                        + " max-disk-usage, with the room for compactions")
                 .register(registry);
     }
 
@@ -118,9 +125,10 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     }
 
     private void check() {
+        measureJournals();
         guard.tick();
         if (!timer.isShutdown()) {
-            var pause = Duration.ofMillis(pauseMillis(freeBytes.getAsLong() - minFreeBytes));
+            var pause = Duration.ofMillis(pauseMillis(space().spareBytes()));
             BackgroundTasks.after(timer, pause, this::check);
         }
     }
@@ -134,7 +142,16 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     }
 
     public DiskSpace space() {
-        return new DiskSpace(freeBytes, minFreeBytes);
+        return new DiskSpace(freeBytes, minFreeBytes, () -> compactionBytes);
+    }
+
+    /** A compaction that finds no room waits for that of another shard, so the largest journal decides. */
+    private void measureJournals() {
+        compactionBytes = shards.all().stream()
+                .flatMap(shard -> shard.openFiles().stream())
+                .mapToLong(ReplicatedStorage::compactionBytes)
+                .max()
+                .orElse(compactionBytes);
     }
 
     /** Returns a description of the current disk problem, if any. */
@@ -261,6 +278,11 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
         for (var shard : openedShards()) {
             run(shard, LowDiskActions::refresh);
         }
+    }
+
+    @Override
+    public boolean deleteOldestLog() throws IOException {
+        return logs.deleteOldest();
     }
 
     private Stream<LowDiskActions> members() {

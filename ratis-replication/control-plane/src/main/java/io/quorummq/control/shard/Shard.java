@@ -27,6 +27,7 @@ import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerServiceRegistry;
 import io.quorummq.replication.state.BackgroundScrubber;
 import io.quorummq.replication.state.StoreState;
+import io.quorummq.replication.store.FileTable;
 import io.quorummq.replication.time.ClusterClock;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -216,6 +217,11 @@ public final class Shard implements AutoCloseable {
     /** Returns the replicated files, or throws {@link IllegalStateException} if this node has no replica. */
     public StoreState state() {
         return requireReplica().state();
+    }
+
+    /** Returns the table of the replicated files, if this node has them and they are open. */
+    public Optional<FileTable> openFiles() {
+        return Optional.ofNullable(replica).flatMap(local -> local.state().openFiles());
     }
 
     /** Returns the clock that the queues use. It shows the cluster time unless a test has advanced it. */

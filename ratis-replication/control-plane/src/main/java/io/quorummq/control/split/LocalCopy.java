@@ -90,7 +90,7 @@ final class LocalCopy implements AutoCloseable {
 
     /** Returns the number of bytes that can be written before the node rejects producers. */
     static long roomBytes(DiskSpace space) {
-        return space.freeBytes().getAsLong() - space.minFreeBytes();
+        return space.freeBytes().getAsLong() - space.producersMinFreeBytes();
     }
 
     long splitNumber() {

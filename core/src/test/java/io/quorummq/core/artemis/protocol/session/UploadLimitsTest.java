@@ -5,6 +5,7 @@ import static io.quorummq.core.artemis.engine.TestEngine.CREDENTIAL;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -298,6 +299,23 @@ final class UploadLimitsTest {
         } finally {
             engine.server().destroyDivert(SimpleString.of("copy"));
         }
+    }
+
+    @Test
+    void smallMessageStaysInItsQueueWhileTheDiskIsTooFullForCopies() throws Exception {
+        try (var connection = connect(CORE)) {
+            send(connection.createSession(), "open", 100);
+        }
+        var queue = engine.gate("open");
+        await().until(() -> queue.peekFirstMessage() != null);
+
+        disk.leave(-65 * MB);
+        catchThrowable(() -> queue.sendMessagesToDeadLetterAddress(null));
+        assertThat(engine.gate("DLQ").getMessageCount()).isZero();
+        disk.leave(-63 * MB);
+        await().until(() -> queue.sendMessagesToDeadLetterAddress(null) == 1);
+
+        await().until(() -> engine.gate("DLQ").deleteAllReferences() == 1);
     }
 
     @ParameterizedTest

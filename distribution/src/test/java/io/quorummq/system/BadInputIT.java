@@ -4,6 +4,7 @@ package io.quorummq.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that an error that prevents a node from starting is reported in one line and changes nothing. */
+@LongGroup.Packages
 class BadInputIT {
     private static Path directory;
     private static Path home;

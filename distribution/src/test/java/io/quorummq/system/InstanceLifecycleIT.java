@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests creating, configuring, starting and stopping an instance through the launcher script. */
+@LongGroup.Packages
 final class InstanceLifecycleIT {
     @TempDir
     private Path directory;
@@ -130,7 +131,6 @@ final class InstanceLifecycleIT {
     }
 
     @Test
-    @LongGroup.Packages
     void demoOfThreeNodesSucceedsAndLeavesNoFilesBehind() throws Exception {
         assertDemoSucceeds(3);
     }

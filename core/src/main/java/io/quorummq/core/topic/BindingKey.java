@@ -17,9 +17,9 @@ public final class BindingKey {
         this.words = RoutingKey.words(value);
     }
 
-    /** Returns whether the routing key matches this pattern. */
+    /** Returns whether the routing key matches this pattern. An empty key has no words. */
     public boolean matches(String key) {
-        var given = RoutingKey.words(key);
+        var given = key.isEmpty() ? List.<String>of() : RoutingKey.words(key);
         // Element i is true if the pattern's words so far match the first i words of the key.
         var reached = new boolean[given.size() + 1];
         reached[0] = true;

@@ -24,7 +24,7 @@ public sealed interface SubscriptionFilter {
         }
     }
 
-    /** Matches messages whose routing key matches any of these patterns. */
+    /** Matches messages whose routing key matches any of these patterns. A missing key has no words. */
     record ByRoutingKey(List<BindingKey> keys) implements SubscriptionFilter {
         static final int KEYS_MAX = 5;
 
@@ -41,7 +41,7 @@ public sealed interface SubscriptionFilter {
 
         @Override
         public boolean matches(List<String> given, Optional<String> routingKey) {
-            return routingKey.isPresent() && keys.stream().anyMatch(key -> key.matches(routingKey.get()));
+            return keys.stream().anyMatch(key -> key.matches(routingKey.orElse("")));
         }
     }
 }

@@ -77,11 +77,12 @@ class SubscriptionFilterTest {
     }
 
     @Test
-    void messageWithoutRoutingKeyMatchesNoPattern() {
-        var filter = new SubscriptionFilter.ByRoutingKey(List.of(new BindingKey("#")));
+    void missingRoutingKeyHasNoWords() {
+        var all = new SubscriptionFilter.ByRoutingKey(List.of(new BindingKey("#")));
+        var some = new SubscriptionFilter.ByRoutingKey(List.of(new BindingKey("*"), new BindingKey("a.#")));
 
-        assertThat(filter.matches(List.of("tag"), Optional.empty())).isFalse();
-        assertThat(filter.matches(List.of(), Optional.of("any"))).isTrue();
+        assertThat(all.matches(List.of("tag"), Optional.empty())).isTrue();
+        assertThat(some.matches(List.of("tag"), Optional.empty())).isFalse();
     }
 
     @Test

@@ -186,6 +186,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 limits,
                 tenants,
                 new DisabledRoutes(server, unreadable),
+                new RetroactiveWildcards(server),
                 consumerTracker(tenants),
                 new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock(), server.answers()),
                 new LoadSampler(server, security.owners(), accounts, queues.deferred(), System::nanoTime),

@@ -494,12 +494,14 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     @Override
     public @Nullable Divert deployDivert(DivertConfiguration divert) throws Exception {
         return context.part(ForeignAddressGuard.class).admits(divert)
+                        && context.part(RetroactiveWildcards.class).admits(divert)
                 ? linear(disabledRoutes().deploy(divert, () -> super.deployDivert(divert)))
                 : null;
     }
 
     @Override
     public void destroyDivert(SimpleString name, boolean deleteFromStorage) throws Exception {
+        context.part(RetroactiveWildcards.class).forgetDivert(name);
         if (!disabledRoutes().deleteDivert(name.toString())) {
             super.destroyDivert(name, deleteFromStorage);
         }

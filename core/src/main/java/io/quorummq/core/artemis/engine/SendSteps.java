@@ -107,6 +107,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 new PriorityLimit(), // Limits the priority to the range from 0 to 9.
                 duplicateIds, // Notes whether a transacted message has an id.
                 new SharedAddressRouter(server), // Keeps a queue and a topic of the same name apart.
+                context.part(RetroactiveWildcards.class), // Keeps the copy for a history from wildcards.
                 new MirroredDeadLetterPlugin(), // Restores the markers of a mirrored dead letter.
                 oversized, // Dead-letters a message from another broker that exceeds maxMsgSize.
                 context.part(DisabledRoutes.class), // Rejects a message that needs an unreadable filter.

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.config.DivertConfiguration;
+import org.apache.activemq.artemis.core.persistence.config.PersistedDivertConfiguration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests wildcard subscribers of topics with {@code retroactive-message-count}. */
+final class RetroactiveWildcardsTest {
+    private static final String SETTING = "<retroactive-message-count>2</retroactive-message-count>";
+    private static final String INTERNAL = "$.artemis.internal.news.#.";
+
+    @Test
+    void subscriberGetsTheHistoryOfEachTopicAndThenEachMessageOnce(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.with(home, SETTING);
+                var connection = engine.amqp()) {
+            var session = connection.createSession();
+            publish(session, "news.sport", "forgotten", "a", "b");
+            publish(session, "news.art", "c");
+            publish(session, "weather", "d");
+
+            var first = session.createConsumer(session.createTopic("news.#"));
+            var second = session.createConsumer(session.createTopic("news.#"), "label <> 'a'");
+            var all = session.createConsumer(session.createTopic("#"), "label IN ('d', 'e', 'end')");
+            publish(session, "news.sport", "e", "end");
+
+            assertThat(untilEnd(first))
+                    .containsExactlyInAnyOrder("news.sport a", "news.sport b", "news.art c", "news.sport e");
+            assertThat(untilEnd(second)).containsExactlyInAnyOrder("news.sport b", "news.art c", "news.sport e");
+            assertThat(untilEnd(all)).containsExactly("weather d", "news.sport e");
+        }
+    }
+
+    @Test
+    void divertAndQueueThatWereStoredForAWildcardAreDeleted(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.with(home, SETTING)) {
+            var queue = QueueConfiguration.of(INTERNAL + "queue.multicast.retro")
+                    .setAddress(INTERNAL + "address.retro")
+                    .setRoutingType(RoutingType.MULTICAST);
+            engine.server()
+                    .updateQueue(engine.server()
+                            .createQueue(queue)
+                            .getQueueConfiguration()
+                            .setFilterString("label IS NOT NULL"));
+            engine.server()
+                    .getStorageManager()
+                    .storeDivertConfiguration(new PersistedDivertConfiguration(new DivertConfiguration()
+                            .setName(INTERNAL + "divert.retro")
+                            .setAddress("news.#")
+                            .setForwardingAddress(INTERNAL + "address.retro")));
+
+            engine.restart();
+
+            assertThat(engine.server().locateQueue(queue.getName())).isNull();
+            try (var connection = engine.core()) {
+                var session = connection.createSession();
+                publish(session, "news.sport", "a");
+                var subscriber = session.createConsumer(session.createTopic("news.#"));
+                publish(session, "news.sport", "end");
+
+                assertThat(untilEnd(subscriber)).containsExactly("news.sport a");
+            }
+        }
+    }
+
+    private static void publish(Session session, String topic, String... labels) throws JMSException {
+        for (var label : labels) {
+            var message = session.createMessage();
+            message.setStringProperty("label", label);
+            session.createProducer(session.createTopic(topic)).send(message);
+        }
+    }
+
+    private static List<String> untilEnd(MessageConsumer consumer) throws JMSException {
+        var received = new ArrayList<String>();
+        for (var message = consumer.receive(30_000);
+                !message.getStringProperty("label").equals("end");
+                message = consumer.receive(30_000)) {
+            received.add(
+                    ((Topic) message.getJMSDestination()).getTopicName() + " " + message.getStringProperty("label"));
+        }
+        return received;
+    }
+}

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
-/** A JUnit extension that provides one node with OpenWire enabled to all test classes in this process. */
+/** A JUnit extension that provides one node with OpenWire and STOMP enabled to all test classes in this process. */
 final class SharedOpenWireNode implements BeforeAllCallback {
     static final Credential CREDENTIAL = TestNode.CREDENTIAL;
 
@@ -41,7 +41,7 @@ final class SharedOpenWireNode implements BeforeAllCallback {
     private static TestNode start() {
         try {
             var directory = Files.createTempDirectory(Path.of("target"), "openwire");
-            return new TestNode(directory, TestNode::withOpenWire);
+            return new TestNode(directory, xml -> TestNode.withOpenWire(xml).replace(",OPENWIRE;", ",OPENWIRE,STOMP;"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -304,6 +304,7 @@ final class StompTest {
     @Test
     void storedQueueWhoseNameBeginsWithAPrefixKeepsItsClients() throws Exception {
         var jms = user.session(SharedTenantNode.Jms.AMQP);
+        shared.node.command("queue create /topic/" + name);
         jms.createProducer(jms.createQueue("/topic/" + name)).send(jms.createTextMessage("stored"));
 
         var client = connect(Port.AMQP, user, "1.2");
@@ -319,6 +320,7 @@ final class StompTest {
     @Test
     void optionMakesAPrefixApplyEvenIfAStoredNameBeginsWithIt() throws Exception {
         var jms = user.session(SharedTenantNode.Jms.AMQP);
+        shared.node.command("queue create /queue/" + name);
         var literal = jms.createConsumer(jms.createQueue("/queue/" + name));
         var plain = jms.createConsumer(jms.createQueue(name));
 

@@ -51,7 +51,7 @@ public final class StompTestClient implements AutoCloseable {
     }
 
     /** Sends a frame and returns its RECEIPT or ERROR frame. */
-    StompFrame request(String line, String body) throws Exception {
+    public StompFrame request(String line, String body) throws Exception {
         writeRaw(frame(line + " receipt:r", body));
         return response();
     }

@@ -39,6 +39,7 @@ import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
+import io.quorummq.core.artemis.protocol.session.OpenWireComposites;
 import io.quorummq.core.artemis.protocol.session.OpenWireProducerCheck;
 import io.quorummq.core.artemis.protocol.session.OpenWireTemporaryLookup;
 import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
@@ -391,6 +392,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
         OpenWireDispatcher.interceptor(server, server.openWireClients().advisories()::beforeDispatch)
                 .ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
+        new OpenWireComposites(server).interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         context.part(PluginEngine.class).open(plugins, configuration.shard());
         server.registerBrokerPlugins(rules(unsafe));

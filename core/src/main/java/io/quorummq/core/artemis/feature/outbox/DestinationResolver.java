@@ -6,6 +6,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.queue.catalog.ForeignNameForms;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -24,7 +25,8 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the queue or topic of a forwarded message, and auto-creates it as a send on this shard would. */
-record DestinationResolver(ActiveMQServer server, TenantEngine tenants, CredentialSecurityManager security) {
+record DestinationResolver(
+        ActiveMQServer server, TenantEngine tenants, CredentialSecurityManager security, ForeignNameForms forms) {
     Destination resolve(Envelope envelope) throws Exception {
         var address = envelope.address();
         return switch (envelope.mode()) {
@@ -109,6 +111,10 @@ record DestinationResolver(ActiveMQServer server, TenantEngine tenants, Credenti
                 || (needsAddress && !settings.isAutoCreateAddresses())
                 || (needsQueue && !settings.isAutoCreateQueues())) {
             throw NotStoredException.permanent(missing);
+        }
+        var objection = forms.objectionTo(name);
+        if (objection.isPresent() && request.mark().mode() != ForwardMode.MQTT) {
+            throw NotStoredException.permanent(objection.get());
         }
         var queue = QueueConfiguration.of(CompositeAddress.extractQueueName(request.address()))
                 .setAddress(name)

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.catalog.ForeignNameForms;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -70,7 +71,8 @@ public final class OutboxEngine implements SendStep.Provider {
         this.pause = new ForwardingPause(() -> server.getStorageManager().generateID(), System::nanoTime);
         this.channel = new ForwardingChannel(owners, pause, context.clock());
         this.outboxes = new OutboxRegistry(server, owners, channel, Math.max(OUTBOXES_MIN, queuesMax / 2));
-        var destinations = new DestinationResolver(server, tenants, security);
+        var destinations =
+                new DestinationResolver(server, tenants, security, new ForeignNameForms(server, context.level()));
         this.targets = new TargetDescriber(server, context, destinations);
         this.receiver = new BatchReceiver(
                 server, tenants, new BatchDelivery.Factory(server, context, policy, repeatedSends, destinations));

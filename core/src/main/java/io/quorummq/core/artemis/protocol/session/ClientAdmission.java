@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.protocol.reconnect.ReconnectRegistry;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.catalog.ForeignNameForms;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.ClientSend;
@@ -75,6 +76,10 @@ public final class ClientAdmission {
 
     WildcardQueueCleaner wildcardQueues() {
         return wildcardQueues;
+    }
+
+    ForeignNameForms foreignForms() {
+        return new ForeignNameForms(server, context.level());
     }
 
     SendPolicy sendPolicy() {

@@ -72,6 +72,30 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
         return command != null && (boolean) call(command, "isResponseRequired");
     }
 
+    @Override
+    public boolean isList(SimpleString name) {
+        return name.contains(',');
+    }
+
+    @Override
+    public void onRejectedSend(Message message, boolean isTransacted, Exception rejection)
+            throws ReflectiveOperationException {
+        if (!(connection instanceof DelegatedLogin)) {
+            new OpenWireComposites(server).reportRejection(connection, lastCommand(), message, isTransacted, rejection);
+        }
+    }
+
+    /** The client ends a browse when the first of its queues has ended. */
+    @Override
+    public void beforeCreateBrowser() throws ActiveMQException, ReflectiveOperationException {
+        var command = connection instanceof DelegatedLogin ? null : lastCommand();
+        if (command != null
+                && isNamed(command, "ConsumerInfo")
+                && (boolean) call(call(command, "getDestination"), "isComposite")) {
+            throw missingQueueError("a list of queues cannot be browsed; browse each queue separately");
+        }
+    }
+
     private @Nullable Object lastCommand() throws ReflectiveOperationException {
         return call(call(connection, "getContext"), "getLastCommand");
     }

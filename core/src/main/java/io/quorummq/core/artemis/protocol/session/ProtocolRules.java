@@ -48,6 +48,15 @@ interface ProtocolRules {
         throw notFound;
     }
 
+    /** Returns whether the name stands for several destinations. */
+    default boolean isList(SimpleString name) {
+        return false;
+    }
+
+    /** Called before the rejection of a send is passed to the protocol. */
+    default void onRejectedSend(Message message, boolean isTransacted, Exception rejection)
+            throws ReflectiveOperationException {}
+
     /** Called first for a request to auto-create a destination, which an exception ends. */
     default void beforeAutoCreate(QueueConfiguration queue) throws Exception {}
 
@@ -74,6 +83,9 @@ interface ProtocolRules {
     default boolean consumerCreatesQueue() {
         return true;
     }
+
+    /** Called first for a request to create a browser, which an exception ends. */
+    default void beforeCreateBrowser() throws ActiveMQException, ReflectiveOperationException {}
 
     /** Returns the priority of the consumer that is being created. */
     default int consumerPriority(int requested) throws ReflectiveOperationException {

@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.artemis.security.TemporaryQueueCreationPolicy;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.concurrent.Callable;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -92,6 +93,9 @@ record SessionQueueRules(
                         && TenantResolver.isGeneratedName(address.toString()))) {
             throw names.notFoundError(name);
         }
+        if (queue.isAutoCreated()) {
+            rejectForeignForm(address);
+        }
         var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
         var routing = session.getRoutingTypeFromPrefix(queue.getAddress(), queue.getRoutingType());
         temporaryQueues().checkQueue(QueueConfiguration.of(bare).setRoutingType(routing), endsWithConnection);
@@ -107,7 +111,11 @@ record SessionQueueRules(
         return queue;
     }
 
-    void admitAddress(SimpleString bare, AddressInfo address, boolean isClaimed) throws ActiveMQException {
+    void admitAddress(SimpleString bare, AddressInfo address, boolean isClaimed, boolean isAutoCreated)
+            throws ActiveMQException {
+        if (isAutoCreated) {
+            rejectForeignForm(bare);
+        }
         var isNew = server.getAddressInfo(bare) == null;
         if (address.isTemporary() && isNew) {
             temporaryQueues().checkTemporaryAddress(bare);
@@ -123,6 +131,17 @@ record SessionQueueRules(
         }
         if (address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
             admission.tenants().requireTopicCapacity(bare);
+        }
+    }
+
+    private void rejectForeignForm(SimpleString address) throws ActiveMQException {
+        var objection = admission.foreignForms().objectionTo(address);
+        if (objection.isPresent()
+                && !session.getRemotingConnection().getProtocolName().startsWith("MQTT")) {
+            // The core JMS client would replace the text of the other error.
+            throw usage.isCore()
+                    ? new ActiveMQAddressDoesNotExistException(objection.get())
+                    : shardRules.protocol().missingQueueError(objection.get());
         }
     }
 
@@ -196,6 +215,9 @@ record SessionQueueRules(
     private AutoCreateResult createIfOwn(QueueConfiguration queue, Callable<AutoCreateResult> artemis)
             throws Exception {
         checkName(queue.getAddress());
+        if (shardRules.protocol().isList(queue.getAddress())) {
+            return AutoCreateResult.EXISTED; // Each send creates the destinations of the list.
+        }
         shardRules.protocol().beforeAutoCreate(queue);
         var address = names.resolveAddress(queue.getAddress());
         if (shardRules.isRemoteTemporary(address.name(), queue.isTemporary())

@@ -89,8 +89,13 @@ record SessionSendRules(
             usage.connection().noteRejectedSend(known);
         }
         var named = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
-        new RejectedSends(server, session, admission.sendPolicy())
-                .settleOrThrow(tx, named == null ? null : session.removePrefix(named), message, rejection);
+        try {
+            new RejectedSends(server, session, admission.sendPolicy())
+                    .settleOrThrow(tx, named == null ? null : session.removePrefix(named), message, rejection);
+        } catch (Exception unsettled) {
+            shardRules.protocol().onRejectedSend(message, tx != null && !session.commitsEachSend(), unsettled);
+            throw unsettled;
+        }
         return RoutingStatus.OK;
     }
 

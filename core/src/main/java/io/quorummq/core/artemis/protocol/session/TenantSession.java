@@ -255,7 +255,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         }
         var isClaimed = admission.tenants().claim(bare, names.tenant());
         return queueRules.createChecked(bare, () -> {
-            queueRules.admitAddress(bare, address, isClaimed);
+            queueRules.admitAddress(bare, address, isClaimed, autoCreated);
             return super.createAddress(isClaimed ? address.setTemporary(true) : address, autoCreated);
         });
     }
@@ -335,6 +335,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean enforceSecurity)
             throws Exception {
         admission.limits().texts().checkSelector(filter, remotingConnection);
+        if (browseOnly) {
+            protocol.beforeCreateBrowser();
+        }
         var queue = names.requireVisibleQueue(name);
         var isRestored = restoredConsumers.remove(id);
         if (isRestored) {

@@ -87,6 +87,9 @@ final class StompClientState {
     StompFrame send(StompFrame request) throws ActiveMQStompException {
         // Artemis would confirm a message for an unknown transaction, and discard it.
         transactions.requireOpenIfNamed(request);
+        if (!destinations.resolveTemporary(request)) {
+            return null;
+        }
         destinations.prepareSend(request);
         var error = IncomingBody.send(request, artemis);
         var rejection = error == null

@@ -3,11 +3,15 @@ package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ArtemisFields;
-import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.memory.BoundedMap;
+import io.quorummq.core.message.NameRules;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.stomp.ActiveMQStompException;
@@ -25,6 +29,8 @@ final class StompDestinations {
     static final String QUEUE_PREFIX = "/queue/";
     static final String TOPIC_PREFIX = "/topic/";
 
+    private static final String TEMPORARY_PREFIX = "/temp-queue/";
+    private static final String JMS_TEMPORARY = "temp-";
     private static final int REMOTE_NAMES_MAX = 100;
     private static final String JMS_QUEUE = "queue://";
     private static final String JMS_TOPIC = "topic://";
@@ -34,9 +40,9 @@ final class StompDestinations {
             QUEUE_PREFIX,
             JMS_TOPIC,
             TOPIC_PREFIX,
-            "temp-" + JMS_QUEUE,
+            JMS_TEMPORARY + JMS_QUEUE,
             QUEUE_PREFIX,
-            "temp-" + JMS_TOPIC,
+            JMS_TEMPORARY + JMS_TOPIC,
             TOPIC_PREFIX);
 
     private final ActiveMQServer server;
@@ -46,18 +52,88 @@ final class StompDestinations {
     /** Spares each send a request to another shard. */
     private final Map<SimpleString, Boolean> remoteNames = BoundedMap.lru(REMOTE_NAMES_MAX);
 
+    /** The temporary queues of this connection, keyed by destination. The limit on its temporary queues applies. */
+    private final Map<String, String> temporaryQueues = new HashMap<>();
+
     StompDestinations(ActiveMQServer server, ServerSession session, StompOptions options) {
         this.server = server;
         this.session = session;
         this.options = options;
     }
 
+    /**
+     * Replaces a temporary destination in a SEND frame with its actual name.
+     *
+     * @return false for a reply that is to be discarded, because its destination is gone and its sender asks for no receipt
+     */
+    boolean resolveTemporary(StompFrame send) throws ActiveMQStompException {
+        var destination = destinationOf(send).toString();
+        var own = temporaryQueues.get(destination);
+        var name = own != null ? own : temporaryNameIn(destination);
+        if (name == null) {
+            return true;
+        }
+        // The session looks for it on the other shards.
+        if (session.getAddress(SimpleString.of(name)) == null
+                && ((TenantSession) session).remote().isEmpty()) {
+            if (send.hasHeader(Stomp.Headers.RECEIPT_REQUESTED)) {
+                throw new ActiveMQStompException("The temporary destination " + name + " no longer exists");
+            }
+            return false;
+        }
+        var type = destination.startsWith(JMS_TEMPORARY + JMS_TOPIC) ? RoutingType.MULTICAST : RoutingType.ANYCAST;
+        send.getHeadersMap().put(Stomp.Headers.Send.DESTINATION, name);
+        send.getHeadersMap().put(Stomp.Headers.Send.DESTINATION_TYPE, type.name());
+        return true;
+    }
+
+    /** Returns the name in the reply address of a temporary queue or topic, or null for any other destination. */
+    private static @Nullable String temporaryNameIn(String address) {
+        if (!address.startsWith(JMS_TEMPORARY + JMS_QUEUE) && !address.startsWith(JMS_TEMPORARY + JMS_TOPIC)) {
+            return null;
+        }
+        var name = address.substring(address.indexOf("//") + 2);
+        return NameRules.isGenerated(name) ? name : null;
+    }
+
+    /** Returns the connection's temporary queue that a destination stands for, which is created if necessary. */
+    Optional<String> temporaryQueueFor(String destination) throws Exception {
+        if (!temporaryQueues.containsKey(destination) && isPrivate(destination)) {
+            var name = UUID.randomUUID().toString();
+            session.createQueue(QueueConfiguration.of(name)
+                    .setAddress(name)
+                    .setRoutingType(RoutingType.ANYCAST)
+                    .setDurable(false)
+                    .setTemporary(true));
+            temporaryQueues.put(destination, name);
+        }
+        return Optional.ofNullable(temporaryQueues.get(destination));
+    }
+
+    private boolean isPrivate(String destination) throws ActiveMQStompException {
+        return destination.startsWith(TEMPORARY_PREFIX)
+                && destination.indexOf(',') < 0
+                && session.getPrefix(SimpleString.of(destination)) == null
+                && !exists(CompositeAddress.extractAddressName(SimpleString.of(destination)));
+    }
+
+    private String storedReplyTo(String header) throws ActiveMQStompException {
+        var own = temporaryQueues.get(header);
+        if (own != null) {
+            return JMS_TEMPORARY + JMS_QUEUE + own;
+        }
+        if (isPrivate(header)) {
+            throw new ActiveMQStompException("Subscribe to " + header + " before using it in reply-to");
+        }
+        return isLiteral(header) ? header : translate(header, TO_JMS);
+    }
+
     /** Completes the headers of a SEND frame. */
     void prepareSend(StompFrame send) throws ActiveMQStompException {
         var headers = send.getHeadersMap();
         var replyTo = headers.get(Stomp.Headers.Send.REPLY_TO);
-        if (replyTo != null && !isLiteral(replyTo)) {
-            headers.put(Stomp.Headers.Send.REPLY_TO, translate(replyTo, TO_JMS));
+        if (replyTo != null) {
+            headers.put(Stomp.Headers.Send.REPLY_TO, storedReplyTo(replyTo));
         }
         choosePrefixes(send);
         var destination = destinationOf(send);
@@ -107,8 +183,7 @@ final class StompDestinations {
         var name = CompositeAddress.extractAddressName(SimpleString.of(destination));
         ArtemisFields.SESSION_HAS_PREFIXES.set(session, false);
         try {
-            var remote = ((TenantSession) session).remoteAt(name);
-            return remote.isEmpty() ? session.getAddress(name) != null : exists(name, remote.get());
+            return exists(name);
         } finally {
             ArtemisFields.SESSION_HAS_PREFIXES.set(session, true);
         }
@@ -119,7 +194,11 @@ final class StompDestinations {
         return options.impliedPrefixes().isEmpty() || options.level().allows(FeatureLevel.STOMP_PREFIXES);
     }
 
-    private boolean exists(SimpleString name, RemoteNames owners) throws ActiveMQStompException {
+    private boolean exists(SimpleString name) throws ActiveMQStompException {
+        var owners = ((TenantSession) session).remoteAt(name).orElse(null);
+        if (owners == null) {
+            return session.getAddress(name) != null;
+        }
         var known = remoteNames.get(name);
         if (known == null) {
             try {
@@ -141,9 +220,11 @@ final class StompDestinations {
         return address == null ? defaultType(destinationOf(subscribe)) == RoutingType.MULTICAST : isTopicOnly(address);
     }
 
-    /** Returns the {@code reply-to} header for a stored reply address. */
+    /** Returns the {@code reply-to} header for a stored reply address. A temporary one stays recognizable, so that a late reply creates no queue. */
     String replyTo(String stored) {
-        return hasAllPrefixes() ? translate(stored, FROM_JMS) : stored;
+        var keepsPrefix = !hasAllPrefixes()
+                || (temporaryNameIn(stored) != null && options.level().allows(FeatureLevel.STOMP_PREFIXES));
+        return keepsPrefix ? stored : translate(stored, FROM_JMS);
     }
 
     /** Returns the destination of a frame, including its prefix. */

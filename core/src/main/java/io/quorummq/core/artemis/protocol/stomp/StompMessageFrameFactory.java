@@ -31,6 +31,7 @@ import org.apache.activemq.artemis.utils.DataConstants;
  */
 final class StompMessageFrameFactory {
     private static final String PREFIX = "quorummq-stomp-prefix";
+    private static final String DESTINATION = "quorummq-stomp-destination";
 
     /** The prefix of a byte array's {@code toString} result, which Artemis would put into a header. */
     private static final String BYTE_ARRAY = "[B@";
@@ -48,6 +49,11 @@ final class StompMessageFrameFactory {
      */
     static void setPrefix(ServerConsumer consumer, String prefix) {
         consumer.addAttachment(PREFIX, prefix);
+    }
+
+    /** Sets the whole destination header in the consumer's messages. */
+    static void setDestination(ServerConsumer consumer, String destination) {
+        consumer.addAttachment(DESTINATION, destination);
     }
 
     /**
@@ -69,6 +75,8 @@ final class StompMessageFrameFactory {
         }
         if (consumer.getAttachment(PREFIX) instanceof String prefix) {
             frame.addHeader(Stomp.Headers.Message.DESTINATION, prefix + message.getAddress());
+        } else if (consumer.getAttachment(DESTINATION) instanceof String destination) {
+            frame.addHeader(Stomp.Headers.Message.DESTINATION, destination);
         }
         var collector = new StompFrame(Stomp.Responses.MESSAGE) {
             @Override

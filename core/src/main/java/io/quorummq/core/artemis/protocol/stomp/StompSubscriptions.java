@@ -81,6 +81,13 @@ public final class StompSubscriptions {
         var destination = StompDestinations.destinationOf(request);
         var address = session.removePrefix(destination);
         requireWithinLimits(request);
+        if (Boolean.parseBoolean(request.getHeader("browser"))) {
+            throw error("STOMP subscriptions cannot browse, and would remove the messages. Use the REST API instead");
+        }
+        var temporary = destinations.temporaryQueueFor(destination.toString());
+        if (temporary.isPresent()) {
+            return subscribeToTemporary(request, destination.toString(), temporary.get());
+        }
         var remote = ((TenantSession) session).remoteAt(address);
         if (remote.isEmpty()) {
             requireLocal(address);
@@ -94,6 +101,17 @@ public final class StompSubscriptions {
         } finally {
             REMOTE_ADDRESS.remove();
         }
+    }
+
+    private StompPostReceiptFunction subscribeToTemporary(StompFrame request, String destination, String queue)
+            throws Exception {
+        var headers = request.getHeadersMap();
+        var id = headers.computeIfAbsent(Subscribe.ID, missing -> "subscription/" + destination);
+        headers.put(Subscribe.DESTINATION, queue);
+        headers.put(Subscribe.SUBSCRIPTION_TYPE, RoutingType.ANYCAST.name());
+        var start = subscribe(request, SimpleString.of(queue), null);
+        StompMessageFrameFactory.setDestination(session.locateConsumer(find(id).getKey()), destination);
+        return start;
     }
 
     /** Returns the address if this thread is subscribing to it on another shard. Artemis looks it up past the session. */

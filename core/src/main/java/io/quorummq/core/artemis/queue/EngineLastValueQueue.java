@@ -86,21 +86,15 @@ final class EngineLastValueQueue extends ReplacingQueue
         }
     }
 
-    /**
-     * Adds a message that returns or has become due. Artemis would put one that returns ahead of all others and, after a
-     * delay, let it replace a newer value.
-     */
+    /** Adds a message that returns or has become due. Artemis would put one that returns ahead of all others. */
     @Override
     public synchronized void addHead(MessageReference ref, boolean scheduling) {
         if (quarantine.holdIfUnreadable(ref)) {
             return;
         }
-        var isReturning = ref.getSequence() > 0 || ref.getDeliveryCount() > 0;
-        var key = keyOf(ref);
-        var isReplaced = isReturning && key != null && getLastValueKeys().contains(key);
         var isDue = ref.getScheduledDeliveryTime() == 0;
-        super.addHead(ref, scheduling && isDue && !isReplaced);
-        if (isReturning && isDue) {
+        super.addHead(ref, scheduling && isDue);
+        if (isReturning(ref) && isDue) {
             restorePlace(ref);
         }
     }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -14,10 +14,8 @@ import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
-import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.qpid.proton.amqp.Binary;
@@ -35,8 +33,7 @@ import org.slf4j.LoggerFactory;
 public abstract class ReplacingQueue extends QueueImpl {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacingQueue.class);
 
-    /** Changed only under the queue's monitor. */
-    private final Map<Object, MessageReference> current = new ConcurrentHashMap<>();
+    private final LastValueOrder order = new LastValueOrder(this::keyOf);
 
     ReplacingQueue(
             QueueConfiguration configuration,
@@ -58,9 +55,9 @@ public abstract class ReplacingQueue extends QueueImpl {
                 factory);
     }
 
-    /** Returns the keys of the messages that wait in memory. A key that has a text form is a {@link SimpleString}. */
+    /** Returns the keys of the unacknowledged messages in memory. A key that has a text form is a {@link SimpleString}. */
     public Set<Object> getLastValueKeys() {
-        return Collections.unmodifiableSet(current.keySet());
+        return order.keys();
     }
 
     /** Returns the key of a readable message, or null if it replaces no other. */
@@ -110,19 +107,46 @@ public abstract class ReplacingQueue extends QueueImpl {
     @Override
     public synchronized void addTail(MessageReference ref, boolean direct) {
         if (!scheduleIfPossible(ref)) {
-            makeCurrent(ref);
+            makeNewest(ref);
             super.addTail(ref, direct && !isNonDestructive());
         }
     }
 
-    /** A message that has become due replaces the current one. One that returns is kept only if there is no newer one. */
+    /** Adds messages that have become due. Artemis passes the latest first, so the earliest would remain. */
+    @Override
+    public synchronized void addHead(List<MessageReference> refs, boolean scheduling) {
+        refs.stream()
+                .filter(ReplacingQueue::isArriving)
+                .sorted(Comparator.comparingLong(MessageReference::getMessageID))
+                .forEach(this::makeNewest);
+        super.addHead(refs, scheduling);
+        pruneLastValues(); // A paused queue would later deliver the replaced values after these.
+    }
+
+    /** A message that has become due replaces the current one. One that returns is kept only if no newer one has arrived. */
     @Override
     public synchronized void addHead(MessageReference ref, boolean scheduling) {
-        var key = keyOf(ref);
-        if (key != null && (scheduling || !(isNonDestructive() || current.containsKey(key)))) {
-            current.put(key, ref);
+        if (ref.isAlreadyAcked()) {
+            return;
         }
-        super.addHead(ref, scheduling);
+        if (isArriving(ref)) {
+            makeNewest(ref);
+        } else if (isReturning(ref)) {
+            order.addAsOldest(ref);
+        }
+        if (order.isSuperseded(ref)) {
+            deleteReplaced(ref, false);
+        } else {
+            super.addHead(ref, scheduling);
+        }
+    }
+
+    static boolean isReturning(MessageReference ref) {
+        return ref.getSequence() > 0 || ref.getDeliveryCount() > 0;
+    }
+
+    private static boolean isArriving(MessageReference ref) {
+        return !isReturning(ref) && ref.getScheduledDeliveryTime() == 0;
     }
 
     @Override
@@ -132,14 +156,25 @@ public abstract class ReplacingQueue extends QueueImpl {
 
     @Override
     public synchronized void reload(MessageReference ref) {
-        makeCurrent(ref);
-        super.reload(ref);
+        if (scheduleIfPossible(ref)) {
+            order.addIfDelivered(ref);
+        } else {
+            order.add(ref);
+            super.reload(ref);
+        }
     }
 
-    private void makeCurrent(MessageReference ref) {
-        var key = keyOf(ref);
-        if (key != null) {
-            current.put(key, ref);
+    /** Deletes the previous value if it waits for a redelivery, because a restart would forget that it is superseded. */
+    private void makeNewest(MessageReference ref) {
+        var previous = order.add(ref);
+        if (previous != null && previous.getScheduledDeliveryTime() > 0) {
+            try {
+                scheduledDeliveryHandler
+                        .cancel(waiting -> waiting == previous)
+                        .forEach(waiting -> deleteReplaced(waiting, false));
+            } catch (ActiveMQException e) {
+                throw new IllegalStateException("failed to read the scheduled messages of queue " + getName(), e);
+            }
         }
     }
 
@@ -149,50 +184,30 @@ public abstract class ReplacingQueue extends QueueImpl {
         try (var all = messageReferences.iterator()) {
             while (all.hasNext()) {
                 var ref = all.next();
-                var key = keyOf(ref);
-                if (key != null && current.get(key) != ref) {
+                if (order.isSuperseded(ref)) {
                     all.remove();
-                    deleteReplaced(ref);
+                    referenceHandled(ref);
+                    refRemoved(ref);
+                    deleteReplaced(ref, true);
                 }
             }
         }
     }
 
-    private void deleteReplaced(MessageReference ref) {
+    private void deleteReplaced(MessageReference ref, boolean delivering) {
         try {
-            referenceHandled(ref);
-            super.refRemoved(ref);
-            ref.acknowledge(null, AckReason.REPLACED, null);
+            acknowledge(null, ref, AckReason.REPLACED, null, delivering);
         } catch (Exception e) {
             LOG.warn("Failed to delete replaced message {} of queue {}", ref.getMessageID(), getName(), e);
         }
     }
 
     @Override
-    protected void refRemoved(MessageReference ref) {
-        forget(ref);
-        super.refRemoved(ref);
-    }
-
-    @Override
-    public void acknowledge(
-            @Nullable Transaction tx,
-            MessageReference ref,
-            AckReason reason,
-            @Nullable ServerConsumer consumer,
-            boolean delivering)
-            throws Exception {
-        if (reason == AckReason.EXPIRED || reason == AckReason.KILLED) {
-            forget(ref);
+    public void postAcknowledge(MessageReference ref, AckReason reason, boolean delivering) {
+        if (!isNonDestructive() || reason != AckReason.NORMAL) {
+            order.remove(ref);
         }
-        super.acknowledge(tx, ref, reason, consumer, delivering);
-    }
-
-    private synchronized void forget(MessageReference ref) {
-        var key = keyOf(ref);
-        if (key != null && current.get(key) == ref) {
-            current.remove(key);
-        }
+        super.postAcknowledge(ref, reason, delivering);
     }
 
     /** Leaves out the messages in delivery, which a non-destructive queue would count twice. */

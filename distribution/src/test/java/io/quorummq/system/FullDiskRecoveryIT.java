@@ -72,7 +72,7 @@ class FullDiskRecoveryIT {
     @Test
     void producersOfUnpagedMessagesLeaveRoomForACompaction() throws Exception {
         cluster(1, "-Xmx2g").use(cluster -> {
-            var node = startWithBacklog(cluster, "-1").get(0);
+            var node = startWithBacklog(cluster, "-1", 55).get(0);
             await().untilAsserted(() -> assertThat(node.metric("quorummq_disk_min_free_bytes"))
                     .isGreaterThan((MIN_FREE_MEGABYTES + 15L) << 20));
 
@@ -120,10 +120,11 @@ class FullDiskRecoveryIT {
     }
 
     private static List<LocalNode> startWithBacklog(LocalCluster cluster) throws Exception {
-        return startWithBacklog(cluster, "1M");
+        return startWithBacklog(cluster, "1M", BACKLOG_MEGABYTES);
     }
 
-    private static List<LocalNode> startWithBacklog(LocalCluster cluster, String unpagedMax) throws Exception {
+    private static List<LocalNode> startWithBacklog(LocalCluster cluster, String unpagedMax, int megabytes)
+            throws Exception {
         for (var node : cluster.nodes()) {
             var xml = new BrokerXmlEditor(node.home());
             xml.replace("<min-disk-free>[^<]*<", "<min-disk-free>" + MIN_FREE_MEGABYTES + "M<");
@@ -141,7 +142,7 @@ class FullDiskRecoveryIT {
                 var connection = factory.createConnection(login.secretId(), login.secretKey())) {
             var session = connection.createSession(Session.SESSION_TRANSACTED);
             var producer = session.createProducer(session.createQueue(BACKLOG));
-            for (var sent = 1; sent <= 32 * BACKLOG_MEGABYTES; sent++) {
+            for (var sent = 1; sent <= 32 * megabytes; sent++) {
                 var message = session.createBytesMessage();
                 message.writeBytes(new byte[32 << 10]);
                 producer.send(message);

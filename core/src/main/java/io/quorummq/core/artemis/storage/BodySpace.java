@@ -118,8 +118,9 @@ final class BodySpace {
 
     private ActiveMQAddressFullException full(Use use, long free, long floor, long bodyBytes) {
         var subject = use == Use.COPY ? "the copy of a message of " : "a message of at least ";
-        return new ActiveMQAddressFullException("the disk is full: " + free + " bytes are free, and " + subject
-                + bodyBytes + " bytes would leave fewer than " + floor + ", which is "
-                + (use == Use.COPY ? "three quarters of " : "") + limit.description());
+        return new ActiveMQAddressFullException(
+                "the disk is full: " + free + " bytes are free for messages, and " + subject
+                        + bodyBytes + " bytes would leave fewer than " + floor + ", which is "
+                        + (use == Use.COPY ? "three quarters of " : "") + limit.description());
     }
 }

@@ -91,8 +91,8 @@ public record ClientSend(
 
     @Override
     public SendRejectedException diskFullError(long freeBytes, String limit) {
-        return SendRejectedException.forCapacity("the disk is full: " + freeBytes + " bytes are free, fewer than "
-                + limit + "; message to " + address + " rejected");
+        return SendRejectedException.forCapacity("the disk is full: " + freeBytes
+                + " bytes are free for messages, fewer than " + limit + "; message to " + address + " rejected");
     }
 
     @Override

@@ -2,6 +2,9 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.utils.RunnableEx;
@@ -11,6 +14,8 @@ import org.apache.activemq.artemis.utils.RunnableEx;
  * monitor.
  */
 public final class DepageLock {
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+
     private DepageLock() {}
 
     /** Runs an operation while the queue reads no pages. The caller must not hold the monitor. */
@@ -34,6 +39,21 @@ public final class DepageLock {
         } finally {
             unlock(queue);
         }
+    }
+
+    /** Runs an operation on the queue's executor once the lock is free. That executor may also write pages, so it must not wait. */
+    static void runWhenFree(QueueImpl queue, ScheduledExecutorService timer, Runnable operation) {
+        queue.getExecutor().execute(() -> {
+            if (!lockOf(queue).tryLock()) {
+                BackgroundTasks.after(timer, RETRY_PAUSE, () -> runWhenFree(queue, timer, operation));
+                return;
+            }
+            try {
+                operation.run();
+            } finally {
+                unlock(queue);
+            }
+        });
     }
 
     private static void unlock(QueueImpl queue) {

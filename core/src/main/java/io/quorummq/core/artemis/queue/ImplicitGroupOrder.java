@@ -37,7 +37,7 @@ final class ImplicitGroupOrder {
             return;
         }
         isBeginning = true;
-        queue.getExecutor().execute(() -> {
+        DepageLock.runWhenFree(queue, timer, () -> {
             synchronized (queue) {
                 isBeginning = false;
             }
@@ -55,8 +55,7 @@ final class ImplicitGroupOrder {
             isWatching = true;
             hasReceivedSinceCheck = false;
         }
-        BackgroundTasks.after(
-                timer, PAUSE, () -> queue.getExecutor().execute(() -> DepageLock.runWithLock(queue, this::endIfIdle)));
+        BackgroundTasks.after(timer, PAUSE, () -> DepageLock.runWhenFree(queue, timer, this::endIfIdle));
     }
 
     private void endIfIdle() {

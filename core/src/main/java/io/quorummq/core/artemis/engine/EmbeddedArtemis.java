@@ -37,12 +37,14 @@ import io.quorummq.core.artemis.protocol.amqp.AmqpConnectionPlugin;
 import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
+import io.quorummq.core.artemis.protocol.reconnect.RestoringPackets;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
 import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
 import io.quorummq.core.artemis.protocol.session.OpenWireComposites;
 import io.quorummq.core.artemis.protocol.session.OpenWireProducerCheck;
 import io.quorummq.core.artemis.protocol.session.OpenWireTemporaryLookup;
 import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
+import io.quorummq.core.artemis.protocol.session.SuspendedConsumerPlugin;
 import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
 import io.quorummq.core.artemis.protocol.session.UploadMonitor;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
@@ -127,6 +129,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final AuthorizationPolicy authorization;
     private final CredentialSecurityManager security;
     private final EngineServer server;
+    private final RestoringPackets restoringPackets = new RestoringPackets();
+    private final SuspendedConsumerPlugin suspendedConsumers = new SuspendedConsumerPlugin();
     private final EngineDrain drain;
     private final EngineProbe probe;
     private List<LoadedPlugin> plugins = List.of();
@@ -267,7 +271,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server.repeatedSends(),
                 server.branches(),
                 server.owners(),
-                server.returning(),
+                suspendedConsumers,
+                restoringPackets,
                 new BrowserRules(),
                 new UnreadBodyPlugin(),
                 new ConversionSizeLimit(context.budget()),
@@ -377,7 +382,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         new OpenWireProducerCheck(security)
                 .interceptor()
                 .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        server.getServiceRegistry().addIncomingInterceptor(server.returning());
+        server.getServiceRegistry().addIncomingInterceptor(suspendedConsumers);
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
         server.getServiceRegistry().addIncomingInterceptor(context.part(UploadMonitor.class));
         var unsafe = new UnsafeMessageInterceptor(new ConversionSizeLimit(context.budget()).convertedBytesMax());
@@ -390,6 +395,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         OpenWireBranches.interceptor(server).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         OpenWireAck.splitter().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
+        server.addLastIncomingInterceptor(restoringPackets);
         OpenWireDispatcher.interceptor(server, server.openWireClients().advisories()::beforeDispatch)
                 .ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         new OpenWireComposites(server).interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);

@@ -22,7 +22,6 @@ import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
 import io.quorummq.core.artemis.protocol.amqp.QpidJmsOutcomes;
-import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.protocol.stomp.StompSubscriptions;
 import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -35,7 +34,6 @@ import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
-import io.quorummq.core.artemis.queue.consumer.SuspendedConsumers;
 import io.quorummq.core.artemis.queue.consumer.UnconvertibleMessagePlugin;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.delay.DelayAwareMirror;
@@ -124,7 +122,6 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
 
     private final DuplicateSendHandler repeatedSends;
     private final RequestIdTranslator requestIds = new RequestIdTranslator();
-    private final SuspendedConsumers returning;
     private final OpenWireDuplicateBypass duplicates;
     private final QueueLookup lookup;
     private final DeadLetters deadLetters;
@@ -153,11 +150,6 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
                 this::getStorageManager,
                 context.unreadableItems());
         this.storage = storage;
-        this.returning = new SuspendedConsumers(
-                this,
-                security::tenantOf,
-                (session, consumer, queue) ->
-                        session instanceof TenantSession client && client.restoresRemotely(consumer, queue));
         this.security = security;
         this.context = context;
         this.deadLetters = new DeadLetters(this, security.owners(), context.level(), context.clock());
@@ -567,8 +559,9 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
                 new ConversionSizeLimit(context.budget())::canAccept,
                 connection.getTransportConnection(),
                 admission().limits().stalled().outputOf(connection));
+        var notices = new DeletionNotices(this, callback, connection);
         return new ConvertingCallback(
-                callback, unconvertible, requestIds, attempts, returning::suspend, conversions, duplicates);
+                callback, unconvertible, requestIds, attempts, notices::deliver, conversions, duplicates);
     }
 
     private boolean showsFlag(ServerConsumer consumer) {
@@ -581,11 +574,6 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         return session != null
                 && session.getRemotingConnection() instanceof CoreRemotingConnection
                 && !DeletionRules.isJmsConnection(this, session.getConnectionID());
-    }
-
-    /** Returns the tracker of core consumers whose queue was deleted. */
-    SuspendedConsumers returning() {
-        return returning;
     }
 
     @Override

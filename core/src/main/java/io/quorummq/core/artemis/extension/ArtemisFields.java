@@ -74,6 +74,7 @@ import org.apache.qpid.proton.codec.DecoderImpl;
 import org.apache.qpid.proton.engine.impl.ConnectionImpl;
 import org.apache.qpid.proton.engine.impl.DeliveryImpl;
 import org.apache.qpid.proton.engine.impl.FrameWriterBuffer;
+import org.apache.qpid.proton.engine.impl.LinkImpl;
 import org.apache.qpid.proton.engine.impl.TransportImpl;
 
 /**
@@ -200,6 +201,7 @@ public final class ArtemisFields {
             handle(AMQPConnectionContext.class, "connectionProperties", Map.class);
     public static final VarHandle PROTON_REMOTE_CONTAINER =
             handle(ConnectionImpl.class, "_remoteContainer", String.class);
+    public static final VarHandle PROTON_DRAIN = handle(LinkImpl.class, "_drain", boolean.class);
     public static final VarHandle PROTON_DECODER = handle(TransportImpl.class, "_decoder", DecoderImpl.class);
     public static final VarHandle PROTON_DELIVERY_DATA =
             handle(DeliveryImpl.class, "_dataBuffer", CompositeReadableBuffer.class);

@@ -1,16 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import java.util.List;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.utils.RunnableEx;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Rejects a client's consumer if its queue has been deleted since the session looked it up. Artemis would add it after
  * it has disconnected the others, and the client would wait forever.
  */
 final class ConsumerAdmission {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsumerAdmission.class);
+
     private final DepartureSource queue;
 
     /** Guarded by the queue's monitor. */
@@ -36,6 +42,24 @@ final class ConsumerAdmission {
     void close() {
         synchronized (queue) {
             isDeleted = queue.isClosed();
+        }
+    }
+
+    /** Disconnects the consumers of the deleted queue. Artemis would stop at one that has just been closed, and fail the deletion. */
+    void disconnectAll() {
+        List<Consumer> consumers;
+        synchronized (queue) {
+            consumers = isDeleted ? List.copyOf(queue.getConsumers()) : List.of();
+        }
+        for (var consumer : consumers) {
+            try {
+                if (!consumer.isClosed()) {
+                    consumer.disconnect();
+                }
+            } catch (RuntimeException e) {
+                LOG.atLevel(consumer.isClosed() ? Level.DEBUG : Level.WARN)
+                        .log("Failed to disconnect a consumer of deleted queue {}", queue.getName(), e);
+            }
         }
     }
 }

@@ -390,7 +390,13 @@ final class EngineLastValueQueue extends ReplacingQueue
     public void deleteQueue(boolean removeConsumers) throws Exception {
         isClosed = true;
         ledger.queueDeleted();
-        super.deleteQueue(removeConsumers);
+        try {
+            super.deleteQueue(false);
+        } finally {
+            if (removeConsumers) {
+                admission.disconnectAll();
+            }
+        }
     }
 
     @Override

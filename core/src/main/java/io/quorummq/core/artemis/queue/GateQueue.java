@@ -628,7 +628,13 @@ public final class GateQueue extends ScheduledMessagesQueue
         ledger.queueDeleted();
         receiver.close();
         purger.deleteWatermark();
-        super.deleteQueue(removeConsumers);
+        try {
+            super.deleteQueue(false);
+        } finally {
+            if (removeConsumers) {
+                admission.disconnectAll();
+            }
+        }
     }
 
     @Override

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.quorummq.core.artemis.message.output.CoreCredit;
-import java.util.function.Predicate;
+import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -22,7 +22,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final SessionCallback session;
     private final UnconvertibleMessageHandler setAside;
     private final DeliveryAttemptTracker attempts;
-    private final Predicate<ServerConsumer> kept;
+    private final BiConsumer<ServerConsumer, Runnable> notices;
     private final DeliveryMemory conversions;
     private final OpenWireDuplicateBypass duplicates;
     private final DeliveryConverter form;
@@ -32,20 +32,19 @@ public final class ConvertingCallback implements SessionCallback {
     /**
      * Wraps the callback of one session.
      *
-     * @param kept whether a core consumer is retained without its queue, in which case the client must not be told
-     *     to close it
+     * @param notices decides whether and when to run the action that disconnects a consumer
      */
     public ConvertingCallback(
             SessionCallback session,
             UnconvertibleMessageHandler setAside,
             RequestIdTranslator ids,
             DeliveryAttemptTracker attempts,
-            Predicate<ServerConsumer> kept,
+            BiConsumer<ServerConsumer, Runnable> notices,
             DeliveryMemory conversions,
             OpenWireDuplicateBypass duplicates) {
         this.duplicates = duplicates;
         this.conversions = conversions;
-        this.kept = kept;
+        this.notices = notices;
         this.session = session;
         this.setAside = setAside;
         this.attempts = attempts;
@@ -210,15 +209,9 @@ public final class ConvertingCallback implements SessionCallback {
         session.closed();
     }
 
-    /**
-     * Disconnects a consumer, unless it is a retained core consumer. A core client would close the consumer without
-     * notifying the application, which would then wait forever.
-     */
     @Override
     public void disconnect(ServerConsumer consumer, String errorMessage) {
-        if (!(session instanceof CoreSessionCallback) || !kept.test(consumer)) {
-            session.disconnect(consumer, errorMessage);
-        }
+        notices.accept(consumer, () -> session.disconnect(consumer, errorMessage));
     }
 
     @Override

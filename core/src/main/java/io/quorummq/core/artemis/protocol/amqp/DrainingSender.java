@@ -215,6 +215,7 @@ final class DrainingSender extends ProtonServerSenderContext {
     @Override
     public void close(ErrorCondition condition) throws ActiveMQAMQPException {
         acks.commit();
+        UnusedCredit.giveBack(connection, sender);
         super.close(condition);
     }
 

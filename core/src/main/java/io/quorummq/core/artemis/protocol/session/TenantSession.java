@@ -23,8 +23,6 @@ import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.security.xa.SessionResourceManager;
 import io.quorummq.core.artemis.security.xa.XaErrors;
 import io.quorummq.core.artemis.storage.HeldBody;
-import io.quorummq.core.thread.BackgroundTasks;
-import io.quorummq.core.thread.FutureExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,12 +74,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final ReconnectTokens reconnectTokens;
     private final SessionResourceManager resources;
     private final ClosedConsumerTracker closedConsumers;
+    private final SuspendedConsumers suspended;
 
     /** The consumers that a protocol has created for its own purposes, without a permission check. */
     private final Set<Long> uncheckedConsumers = ConcurrentHashMap.newKeySet();
-
-    /** The consumers that a core client is about to restore, and whose queue may be on another shard. */
-    private final Set<Long> restoredConsumers = ConcurrentHashMap.newKeySet();
 
     private volatile boolean skipsPermissions;
 
@@ -133,6 +129,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.usage = usage;
         this.reconnectTokens = admission.reconnectTokensOf(this);
         this.closedConsumers = new ClosedConsumerTracker(server, this, admission.reconnects());
+        this.suspended = new SuspendedConsumers(server, this, usage);
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNameResolver(
                 server,
@@ -166,6 +163,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     /** Returns that access if another shard has a visible address, or names that it matches. */
     public Optional<RemoteNames> remoteAt(SimpleString address) {
         return names.resolveAddress(address) instanceof Remote remote ? Optional.of(remote.owners()) : Optional.empty();
+    }
+
+    public SuspendedConsumers suspended() {
+        return suspended;
     }
 
     SessionNameResolver names() {
@@ -311,7 +312,24 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public void receiveConsumerCredits(long id, int credits) throws Exception {
-        super.receiveConsumerCredits(id, CoreCredit.granted(getRemotingConnection(), credits));
+        var granted = CoreCredit.granted(getRemotingConnection(), credits);
+        if (!suspended.takesCredit(id, granted)) {
+            super.receiveConsumerCredits(id, granted);
+        }
+    }
+
+    @Override
+    public void forceConsumerDelivery(long id, long sequence) throws Exception {
+        if (!suspended.takesForcedDelivery(id, sequence)) {
+            super.forceConsumerDelivery(id, sequence);
+        }
+    }
+
+    @Override
+    public void expire(long consumer, long message) throws Exception {
+        if (!suspended.settlesOrphan(consumer, message, false) && locateConsumer(consumer) != null) {
+            super.expire(consumer, message);
+        }
     }
 
     @Override
@@ -320,11 +338,13 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (consumer != null) {
             closedConsumers.closed(consumer.getQueue());
         }
-        super.closeConsumer(id);
+        if (!suspended.takesClose(id)) {
+            super.closeConsumer(id);
+        }
     }
 
     @Override
-    public ServerConsumer createConsumer(
+    public @Nullable ServerConsumer createConsumer(
             long id,
             SimpleString name,
             SimpleString filter,
@@ -338,56 +358,57 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (browseOnly) {
             protocol.beforeCreateBrowser();
         }
-        var queue = names.requireVisibleQueue(name);
-        var isRestored = restoredConsumers.remove(id);
-        if (isRestored) {
-            queue = names.placeRestored(queue);
-        }
-        if (queue instanceof Local) {
-            shardRules.requireLocalQueue(queue.name());
-        }
-        usage.addConsumer(id);
-        reconnectTokens.beforeCreateConsumer(name);
-        if (skipsPermissions || !enforceSecurity) {
-            uncheckedConsumers.add(id);
-        }
-        try {
-            if (queue instanceof Remote remote) {
-                var mayCreate = protocol.consumerCreatesQueue();
-                var request = new ConsumerRequest(
+        return suspended.create(id, name, isRestored -> {
+            var queue = names.requireVisibleQueue(name);
+            if (isRestored) {
+                queue = names.placeRestored(queue);
+            }
+            if (queue instanceof Local) {
+                shardRules.requireLocalQueue(queue.name());
+            }
+            usage.addConsumer(id);
+            reconnectTokens.beforeCreateConsumer(name);
+            if (skipsPermissions || !enforceSecurity) {
+                uncheckedConsumers.add(id);
+            }
+            try {
+                if (queue instanceof Remote remote) {
+                    var mayCreate = protocol.consumerCreatesQueue();
+                    var request = new ConsumerRequest(
+                            id,
+                            remote.name(),
+                            filter,
+                            protocol.consumerPriority(priority),
+                            browseOnly,
+                            supportLargeMessage,
+                            credits,
+                            mayCreate,
+                            isRestored);
+                    return add(remote.owners()
+                            .createConsumer(
+                                    request,
+                                    () -> new RemoteConsumer.SessionState(this, callback, started, preAcknowledge)));
+                }
+                var own = names.forArtemis(name, queue);
+                if (!uncheckedConsumers.contains(id)) {
+                    queueRules.admitConsumer(removePrefix(own), browseOnly);
+                }
+                return super.createConsumer(
                         id,
-                        remote.name(),
+                        own,
                         filter,
                         protocol.consumerPriority(priority),
                         browseOnly,
                         supportLargeMessage,
                         credits,
-                        mayCreate,
-                        isRestored);
-                return add(remote.owners()
-                        .createConsumer(
-                                request,
-                                () -> new RemoteConsumer.SessionState(this, callback, started, preAcknowledge)));
+                        enforceSecurity);
+            } finally {
+                if (locateConsumer(id) == null) {
+                    usage.removeLink(id);
+                    uncheckedConsumers.remove(id);
+                }
             }
-            var own = names.forArtemis(name, queue);
-            if (!uncheckedConsumers.contains(id)) {
-                queueRules.admitConsumer(removePrefix(own), browseOnly);
-            }
-            return super.createConsumer(
-                    id,
-                    own,
-                    filter,
-                    protocol.consumerPriority(priority),
-                    browseOnly,
-                    supportLargeMessage,
-                    credits,
-                    enforceSecurity);
-        } finally {
-            if (locateConsumer(id) == null) {
-                usage.removeLink(id);
-                uncheckedConsumers.remove(id);
-            }
-        }
+        });
     }
 
     private synchronized ServerConsumer add(ServerConsumer consumer) throws Exception {
@@ -397,15 +418,6 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         }
         consumers.put(consumer.getID(), consumer);
         return consumer;
-    }
-
-    /** Returns whether a core client's consumer will wait for its queue in the background, because that may be on another shard. */
-    public boolean restoresRemotely(long consumer, SimpleString queue) {
-        var isRemote = names.mayAppearRemotely(queue);
-        if (isRemote) {
-            restoredConsumers.add(consumer);
-        }
-        return isRemote;
     }
 
     @Override
@@ -484,21 +496,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         // The messages for such an address are rejected.
         if (!isVisible(address) || !admission.limits().texts().allowsName(removePrefix(address), remotingConnection)) {
             callback.sendProducerCreditsMessage(credits, address);
-            return;
-        }
-        var pause = admission.ratesAt(removePrefix(address)).pause();
-        if (pause.isZero()) {
+        } else if (new ProducerCredits(server, this, admission).admits(address, credits)) {
             super.requestProducerCredits(address, credits);
-        } else if (!isClosed()) {
-            BackgroundTasks.after(
-                    server.getScheduledPool(),
-                    pause,
-                    () -> BackgroundTasks.logFailure(
-                            new FutureExecutor(getSessionExecutor()).call(() -> {
-                                requestProducerCredits(address, credits);
-                                return credits;
-                            }),
-                            "granting producer credit for address " + address));
         }
     }
 
@@ -570,7 +569,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public List<Long> acknowledge(long consumer, long message) throws Exception {
         try {
-            return runAcknowledgement(() -> super.acknowledge(consumer, message));
+            var isOrphan = suspended.settlesOrphan(consumer, message, true);
+            return isOrphan ? List.of() : runAcknowledgement(() -> super.acknowledge(consumer, message));
         } catch (ActiveMQIllegalStateException unknownMessage) {
             // After a reconnect, a core client acknowledges its last message. Artemis would only log that as an error.
             // It has already marked the transaction, if there is one, as rollback-only.
@@ -583,10 +583,12 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public void individualAcknowledge(long consumer, long message) throws Exception {
-        runAcknowledgement(() -> {
-            super.individualAcknowledge(consumer, message);
-            return message;
-        });
+        if (!suspended.settlesOrphan(consumer, message, false)) {
+            runAcknowledgement(() -> {
+                super.individualAcknowledge(consumer, message);
+                return message;
+            });
+        }
     }
 
     /**
@@ -666,6 +668,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public void rollback(boolean considerLastMessageAsDelivered) throws Exception {
         consumers.values().forEach(HeldAcknowledgement::onDiscard);
+        suspended.onRollback();
         super.rollback(considerLastMessageAsDelivered);
     }
 
@@ -688,6 +691,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         try {
             super.doClose(failed);
         } finally {
+            suspended.close();
             usage.close();
         }
     }

@@ -49,6 +49,11 @@ public final class StompConnectionPlugin implements ActiveMQServerConnectionPlug
         }
     }
 
+    /** Runs a task on the thread that handles the connection's frames, between two of them. */
+    public static void afterCurrentFrame(StompConnection connection, Runnable task) {
+        ((StompFrameHandler) connection.getFrameHandler()).input().execute(task);
+    }
+
     private static Executor inputExecutorOf(StompConnection connection) {
         var server = connection.getManager().getServer();
         var transport = connection.getTransportConnection();

@@ -55,6 +55,10 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         this.artemis = connection.getFrameHandler();
     }
 
+    Executor input() {
+        return input;
+    }
+
     void install() {
         decoder = artemis.getDecoder();
         ArtemisFields.STOMP_FRAME_HANDLER.set(connection, this);

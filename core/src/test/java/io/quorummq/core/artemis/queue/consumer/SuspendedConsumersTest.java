@@ -116,6 +116,30 @@ public class SuspendedConsumersTest {
         }
     }
 
+    @Test
+    void commitSucceedsWithMessagesOfSeveralDeletedQueues() throws Exception {
+        try (var engine = TestEngine.inMemory(home);
+                var connection = connect(engine, RETURNING);
+                var session = connection.createSession(Session.SESSION_TRANSACTED)) {
+            engine.create();
+            var consumer = session.createConsumer(session.createQueue("orders"));
+            for (var round = 0; round < 3; round++) {
+                engine.send("old");
+                assertThat(text(consumer)).isEqualTo("old");
+                engine.send("prefetched");
+                await().until(() -> engine.gate().getDeliveringCount() == 2);
+                delete(engine);
+                engine.create();
+                await().until(() -> engine.gate().getConsumerCount() == 1);
+                delete(engine);
+                engine.create();
+                assertThat(text(consumer)).isEqualTo("prefetched");
+
+                session.commit();
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "&consumerWindowSize=0"})
     void receiveNoWaitReturnsNullWhileQueueIsDeleted(String fetchesAhead) throws Exception {

@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.queue.consumer;
+package io.quorummq.core.artemis.protocol.session;
 
-import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.core.Channel;
-import org.apache.activemq.artemis.core.protocol.core.ServerSessionPacketHandler;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.DisconnectConsumerWithKillMessage;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
+import org.apache.activemq.artemis.core.server.ServerSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,19 +28,19 @@ record StrandedConsumerCloser(ActiveMQServer server) {
 
     /**
      * Closes the connection if the queue's tenant is on several shards or has left the shard of an operator, and the consumer
-     * still waits after the session's earlier packets, which may create the queue. The queue's name alone does not tell,
+     * still waits after the delay. The queue's name alone does not tell,
      * because a subscription moves with its topic.
      */
-    void watch(ServerSessionPacketHandler handler, Channel channel, SimpleString queue, BooleanSupplier isWaiting) {
+    void watch(
+            ServerSession session, Channel channel, Executor executor, SimpleString queue, BooleanSupplier isWaiting) {
         var security = CredentialSecurityManager.of(server);
-        var user = handler.getSession().getUsername();
+        var user = session.getUsername();
         var owners = security.owners();
         if (!owners.hasRanges(security.tenantOf(user))
                 && security.foreignTenantError(user, queue).isEmpty()
                 && !(owners.hasRanges(owners.of(queue.toString())) && security.isVisibleTo(user, queue))) {
             return;
         }
-        var executor = (ArtemisExecutor) ArtemisFields.CORE_CALL_EXECUTOR.get(handler);
         BackgroundTasks.after(
                 server.getScheduledPool(),
                 DELAY,

@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.reconnect;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.Interceptor;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
+import org.apache.activemq.artemis.core.protocol.core.Packet;
+import org.apache.activemq.artemis.core.protocol.core.ServerSessionPacketHandler;
+import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateQueueMessage_V2;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionConsumerFlowCreditMessage;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCreateConsumerMessage;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionForceConsumerDelivery;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionXAAfterFailedMessage;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerSessionPlugin;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/**
+ * Keeps the packets with which a core client restores a session out of the count of confirmed packets. The client does not
+ * number them, so the confirmations would run ahead, and complete asynchronous sends that are not stored yet or are rejected.
+ *
+ * <p>An ordinary packet can be taken for one of these, at most once for a session and for each restored consumer. That lag is
+ * harmless, because each send also gets a response of its own, and no packet is sent again. This must be the last interceptor.
+ */
+public final class RestoringPackets implements Interceptor, ActiveMQServerSessionPlugin {
+    private final Map<ServerSession, Expected> sessions = new ConcurrentHashMap<>();
+
+    /** The packets of a session that may still belong to its restoration. Used on its network thread. */
+    private static final class Expected {
+        private int starts = 1;
+        private int credits;
+        private int forcedDeliveries;
+
+        boolean takes(Packet packet) {
+            if (packet.getType() == PacketImpl.SESS_CREATECONSUMER) {
+                credits++;
+                forcedDeliveries++;
+            } else if (packet.getType() == PacketImpl.SESS_FLOWTOKEN) {
+                return credits > 0 && credits-- > 0;
+            } else if (packet.getType() == PacketImpl.SESS_FORCE_CONSUMER_DELIVERY) {
+                return forcedDeliveries > 0 && forcedDeliveries-- > 0;
+            } else if (packet.getType() == PacketImpl.SESS_START) {
+                return starts > 0 && starts-- > 0;
+            }
+            return true;
+        }
+    }
+
+    @Override
+    public void afterCreateSession(ServerSession session) {
+        if (session.getRemotingConnection() instanceof CoreRemotingConnection) {
+            sessions.put(session, new Expected());
+        }
+    }
+
+    @Override
+    public void afterCloseSession(ServerSession session, boolean failed) {
+        sessions.remove(session);
+    }
+
+    @Override
+    public boolean intercept(Packet packet, RemotingConnection connection) {
+        if (!mayRestore(packet)) {
+            return true;
+        }
+        var channel = ((CoreRemotingConnection) connection).getChannel(packet.getChannelID(), -1);
+        if (channel.getConfirmationWindowSize() != -1
+                && channel.getHandler() instanceof ServerSessionPacketHandler handler) {
+            var expected = sessions.get(handler.getSession());
+            if (expected != null && expected.takes(packet)) {
+                handler.handlePacket(uncounted(packet));
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean mayRestore(Packet packet) {
+        return switch (packet.getType()) {
+            case PacketImpl.CREATE_QUEUE_V2 -> !((CreateQueueMessage_V2) packet).isRequiresResponse();
+            case PacketImpl.SESS_CREATECONSUMER -> !((SessionCreateConsumerMessage) packet).isRequiresResponse();
+            case PacketImpl.SESS_FLOWTOKEN,
+                    PacketImpl.SESS_FORCE_CONSUMER_DELIVERY,
+                    PacketImpl.SESS_XA_FAILED,
+                    PacketImpl.SESS_START -> true;
+            default -> false;
+        };
+    }
+
+    private static Packet uncounted(Packet packet) {
+        if (packet instanceof CreateQueueMessage_V2 queue) {
+            return new CreateQueueMessage_V2() {
+                @Override
+                public QueueConfiguration toQueueConfiguration() {
+                    return queue.toQueueConfiguration();
+                }
+
+                @Override
+                public boolean isRequiresConfirmations() {
+                    return false;
+                }
+            };
+        }
+        if (packet instanceof SessionCreateConsumerMessage consumer) {
+            return new SessionCreateConsumerMessage(
+                    consumer.getID(),
+                    consumer.getQueueName(),
+                    consumer.getFilterString(),
+                    consumer.getPriority(),
+                    consumer.isBrowseOnly(),
+                    false) {
+                @Override
+                public boolean isRequiresConfirmations() {
+                    return false;
+                }
+            };
+        }
+        if (packet instanceof SessionConsumerFlowCreditMessage credit) {
+            return new SessionConsumerFlowCreditMessage(credit.getConsumerID(), credit.getCredits()) {
+                @Override
+                public boolean isRequiresConfirmations() {
+                    return false;
+                }
+            };
+        }
+        if (packet instanceof SessionForceConsumerDelivery request) {
+            return new SessionForceConsumerDelivery(request.getConsumerID(), request.getSequence()) {
+                @Override
+                public boolean isRequiresConfirmations() {
+                    return false;
+                }
+            };
+        }
+        if (packet instanceof SessionXAAfterFailedMessage branch) {
+            return new SessionXAAfterFailedMessage(branch.getXid()) {
+                @Override
+                public boolean isRequiresConfirmations() {
+                    return false;
+                }
+            };
+        }
+        return new PacketImpl(packet.getType()) {
+            @Override
+            public boolean isRequiresConfirmations() {
+                return false;
+            }
+        };
+    }
+}

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.InternalSettings;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.queue.delay.BucketQueue;
 import io.quorummq.core.artemis.queue.delay.BucketRegistry;
@@ -47,16 +48,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     @Override
     public Queue createQueueWith(QueueConfiguration config, PagingManager pagingManager, Filter filter) {
         FilterCorrector.applyToRoute(filter);
-        if (InternalQueues.of(config.getName()).isPresent()) {
-            // The defaults of a match such as # would repeat, lose or hold messages. A stored queue may have them too.
-            config.setLastValue(false)
-                    .setLastValueKey("")
-                    .setNonDestructive(false)
-                    .setPurgeOnNoConsumers(false)
-                    .setMaxConsumers(-1)
-                    .setConsumersBeforeDispatch(0)
-                    .setDelayBeforeDispatch(-1L);
-        }
+        InternalSettings.applyTo(config);
         if (Boolean.TRUE.equals(config.isLastValue()) || hasLastValueKey(config)) {
             return lastValueQueue(config, filter, getPageSubscription(config, pagingManager, filter));
         }
@@ -68,7 +60,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
         var pages = getPageSubscription(config, pagingManager, filter);
         var bucket = BucketRegistry.bucketOf(config.getName());
         if (bucket.isPresent()) {
-            return bucketQueue(config.setRingSize(-1L), bucket.get(), pages);
+            return bucketQueue(config, bucket.get(), pages);
         }
         for (var part : context.parts()) {
             pages = pages == null ? null : part.pagesOf(config, pages);

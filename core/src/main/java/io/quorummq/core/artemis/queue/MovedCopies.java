@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.extension.InternalSettings;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
@@ -46,6 +47,9 @@ record MovedCopies(Queue queue, ActiveMQServer server, InstantSource clock) {
 
     /** Returns nothing if the message's address has no expiry address, or nothing is bound to that. */
     Optional<SimpleString> expiryTarget(MessageReference ref) throws Exception {
+        if (InternalSettings.isMqttState(queue.getAddress().toString())) {
+            return Optional.empty(); // A retained message has the address of its topic.
+        }
         var origin = Objects.requireNonNullElse(ref.getMessage().getAddressSimpleString(), queue.getAddress());
         return DeadLetters.of(server).targets().ofExpired(origin);
     }

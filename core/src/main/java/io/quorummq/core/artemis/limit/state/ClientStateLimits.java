@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.limit.state;
 
 import io.quorummq.core.artemis.extension.BuiltInRouting;
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.InternalSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.util.List;
@@ -38,8 +39,12 @@ public final class ClientStateLimits implements EnginePart {
         this.quarterBytes = budget.bytes(Share.CLIENT_STATE) / 4;
         this.pagingStores = new UnusedPagingStoreCleaner(server, quarterBytes / 2);
         // A management client can replace or remove the setting for all addresses, which holds the built-in ones.
-        MatchCache.install(server.getAddressSettingsRepository(), quarterBytes, BuiltInRouting::completeMatch);
-        MatchCache.install(server.getSecurityRepository(), quarterBytes, roles -> {});
+        MatchCache.install(
+                server.getAddressSettingsRepository(),
+                quarterBytes,
+                BuiltInRouting::completeMatch,
+                new InternalSettings(server.getConfiguration())::of);
+        MatchCache.install(server.getSecurityRepository(), quarterBytes, roles -> {}, address -> null);
     }
 
     /** Returns the memory for the message groups of all queues together. */

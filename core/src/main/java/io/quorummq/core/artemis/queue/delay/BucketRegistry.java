@@ -14,9 +14,6 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
-import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
-import org.apache.activemq.artemis.core.settings.impl.DiskFullMessagePolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,35 +22,17 @@ import org.jspecify.annotations.Nullable;
  * complete much later.
  */
 public final class BucketRegistry {
-    /** The page size of a bucket. Pages are read whole, and several can be in memory at once. */
-    private static final int PAGE_BYTES = 2 << 20;
-
     private final ActiveMQServer server;
     private final Map<Bucket, BucketQueue> queues = new ConcurrentHashMap<>();
     private volatile @Nullable Boolean wereStored;
 
     BucketRegistry(ActiveMQServer server) {
         this.server = server;
-        server.getConfiguration().addAddressSetting(InternalQueues.DELAY.match(), settings());
     }
 
     /** Returns the bucket whose queue has the given name. */
     public static Optional<Bucket> bucketOf(SimpleString name) {
         return InternalQueues.DELAY.id(name).flatMap(TimingWheel::bucket);
-    }
-
-    /** Returns the address settings for all buckets, which page every message. */
-    private static AddressSettings settings() {
-        return new AddressSettings()
-                .setAddressFullMessagePolicy(AddressFullMessagePolicy.PAGE)
-                .setMaxSizeBytes(0)
-                .setPageSizeBytes(PAGE_BYTES)
-                .setPageLimitBytes(-1L)
-                .setPageLimitMessages(-1L)
-                .setDiskFullMessagePolicy(DiskFullMessagePolicy.FAIL)
-                .setAutoDeleteAddresses(false)
-                .setAutoDeleteQueues(false)
-                .setMaxDeliveryAttempts(-1);
     }
 
     /** Returns the queue of a bucket. If it does not exist, creates it and waits until it is durable. */

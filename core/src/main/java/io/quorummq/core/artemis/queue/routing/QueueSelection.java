@@ -6,7 +6,9 @@ import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.queue.MessageEnd;
+import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -19,6 +21,7 @@ record QueueSelection(ActiveMQServer server, TargetInspector targets, UnstoredMe
             routing.message.setAddress(routing.address);
         }
         preferAutomaticQueue(routing);
+        leaveOutTopicListeners(routing);
         var isReached = targets.isReached(routing);
         if (!isReached && !routing.isReplaced && routing.origin != Origin.OTHER) {
             noteMiss(routing);
@@ -108,6 +111,32 @@ record QueueSelection(ActiveMQServer server, TargetInspector targets, UnstoredMe
                     .filter(queue -> !QueueAddress.isPlain(queue))
                     .forEach(queue -> context.addQueue(queue.getAddress(), queue));
         }
+    }
+
+    /**
+     * Keeps a dead letter or an expired message that is for a queue from the wildcard subscribers of topics. It has no routing
+     * type, because its target may also be a topic.
+     */
+    private void leaveOutTopicListeners(Routing routing) {
+        var context = routing.context;
+        if (context.getQueueCount() < 2 || context.getRoutingType() != null) {
+            return;
+        }
+        var hasLeftQueue = routing.leavesQueue()
+                || (routing.origin == Origin.FORWARDED
+                        && routing.message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS) != null);
+        var queues = hasLeftQueue ? MessageRouter.queuesOf(context) : List.<Queue>of();
+        if (queues.stream().anyMatch(queue -> !targets.isListener(queue, routing) && !isSubscription(queue))) {
+            context.clear().setReusable(false);
+            queues.stream()
+                    .filter(queue ->
+                            !isSubscription(queue) || queue.getAddress().equals(routing.address))
+                    .forEach(queue -> context.addQueue(queue.getAddress(), queue));
+        }
+    }
+
+    private static boolean isSubscription(Queue queue) {
+        return queue.getRoutingType() == RoutingType.MULTICAST && !QueueAddress.isAutomatic(queue);
     }
 
     /**

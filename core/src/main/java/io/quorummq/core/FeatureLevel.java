@@ -131,6 +131,9 @@ public interface FeatureLevel {
     /** The level at which a shard tells another that a message is rejected because its body was not read. */
     int UNREAD_BODIES = 7;
 
+    /** The level at which the packet ids of MQTT's QoS 1 messages are stored. */
+    int MQTT_PACKET_IDS = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -64,7 +64,7 @@ record ConnectRequest(
                 clientId,
                 "",
                 expiry(header, artemis, protocol),
-                silenceMax(header, protocol),
+                silenceMax(header, artemis, protocol),
                 header.isWillFlag() ? MqttWill.of(connect, clientId, artemis) : null);
     }
 
@@ -104,12 +104,17 @@ record ConnectRequest(
     }
 
     /**
-     * Returns the keep-alive timeout. The acceptor's {@code serverKeepAlive} caps the client's keep alive and replaces
-     * a value of zero.
+     * Returns whether the client's keep alive applies, however long it is. The acceptor's {@code serverKeepAlive} otherwise caps it
+     * and replaces a value of zero, but an MQTT 3 client cannot be told of that.
      */
-    private static Duration silenceMax(MqttConnectVariableHeader header, MQTTProtocolManager protocol) {
+    static boolean hasOwnKeepAlive(MqttSessionAccessor artemis, MQTTProtocolManager protocol) {
+        return !artemis.isMqtt5() && protocol.getServerKeepAlive() == MQTTUtil.DEFAULT_SERVER_KEEP_ALIVE;
+    }
+
+    private static Duration silenceMax(
+            MqttConnectVariableHeader header, MqttSessionAccessor artemis, MQTTProtocolManager protocol) {
         var seconds = header.keepAliveTimeSeconds();
-        var limit = protocol.getServerKeepAlive();
+        var limit = hasOwnKeepAlive(artemis, protocol) ? 0 : protocol.getServerKeepAlive();
         if (limit > 0 && (seconds == 0 || seconds > limit)) {
             seconds = limit;
         }

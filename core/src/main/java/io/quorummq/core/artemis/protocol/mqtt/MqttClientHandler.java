@@ -22,6 +22,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolHandler;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.spi.core.protocol.ConnectionEntry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,9 +63,9 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         this.packetBytesMax = packetBytesMax;
     }
 
-    void opened(MQTTConnection connection) {
-        var artemis = new MqttSessionAccessor(this, connection);
-        link = new ConnectionState(artemis, new PacketWriter(artemis, protocol));
+    void opened(ConnectionEntry entry) {
+        var artemis = new MqttSessionAccessor(this, (MQTTConnection) entry.connection);
+        link = new ConnectionState(artemis, new PacketWriter(artemis, protocol), entry);
     }
 
     @Override
@@ -171,6 +172,11 @@ final class MqttClientHandler extends MQTTProtocolHandler {
             super.act(request.packet());
             artemis.deferCleanup();
         });
+        if (ConnectRequest.hasOwnKeepAlive(artemis, protocol)) {
+            var isUnlimited = request.packet().variableHeader().keepAliveTimeSeconds() == 0;
+            Objects.requireNonNull(link).entry().ttl =
+                    isUnlimited ? -1 : request.silenceMax().toMillis();
+        }
         if (artemis.connection().getConnected()) {
             deliveries.start();
         } else {
@@ -215,16 +221,26 @@ final class MqttClientHandler extends MQTTProtocolHandler {
                 current.subscriber()
                         .unsubscribe((MqttUnsubscribeMessage) packet, super::act)
                         .ifPresent(writer()::send);
-            case DISCONNECT -> {
-                MqttPacketFields.sessionExpiry(packet).ifPresent(current.session()::expireAfter);
-                if (discardsWill) {
-                    engine.sessions().discardWill(current.session());
-                }
-                super.act(packet);
-            }
+            case DISCONNECT -> disconnect(packet, current.session());
             case CONNECT -> throw new PacketRejectedException(MQTTReasonCodes.PROTOCOL_ERROR, "CONNECT was sent twice");
             default -> super.act(packet);
         }
+    }
+
+    private void disconnect(MqttMessage packet, MqttClientSession session) throws Exception {
+        var expiry = MqttPacketFields.sessionExpiry(packet);
+        if (!session.isPersistent()
+                && expiry.filter(interval -> !interval.isZero()).isPresent()) {
+            discardsWill = false;
+            throw new PacketRejectedException(
+                    MQTTReasonCodes.PROTOCOL_ERROR,
+                    "DISCONNECT cannot set a session expiry interval if that of CONNECT was 0");
+        }
+        expiry.ifPresent(session::expireAfter);
+        if (discardsWill) {
+            engine.sessions().discardWill(session);
+        }
+        super.act(packet);
     }
 
     private void rejectUndecodable(Throwable cause) throws PacketRejectedException {
@@ -309,7 +325,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
     }
 
     /** The state that exists as soon as the connection is opened. */
-    private record ConnectionState(MqttSessionAccessor artemis, PacketWriter writer) {}
+    private record ConnectionState(MqttSessionAccessor artemis, PacketWriter writer, ConnectionEntry entry) {}
 
     /** The state that exists once the connection has a session. */
     private record SessionAttachment(

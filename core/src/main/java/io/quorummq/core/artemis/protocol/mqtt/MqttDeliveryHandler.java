@@ -14,15 +14,20 @@ import io.quorummq.core.artemis.message.convert.EncodingFailures;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionCallback;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -30,6 +35,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.reader.MessageUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +46,11 @@ import org.slf4j.LoggerFactory;
  */
 final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShards.Subscriber, DeferredWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MqttDeliveryHandler.class);
+
+    /** The limits of the packets that wait for one record of their ids. */
+    private static final int BATCH_PACKETS_MAX = 1000;
+
+    private static final int BATCH_BYTES_MAX = 256 << 10;
 
     private final ActiveMQServer server;
     private final StorageManager storage;
@@ -64,6 +75,10 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     /** The number of outstanding pauses. It starts at one, because the connection has not started. */
     private final AtomicInteger pauses = new AtomicInteger(1);
 
+    /** The packets of the current round of deliveries, from the first whose id has yet to be stored. */
+    private final List<MqttPublishMessage> batch = new ArrayList<>(0);
+
+    private long batchBytes;
     private volatile boolean hasWaiting;
 
     MqttDeliveryHandler(
@@ -97,12 +112,13 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
 
     /** Artemis would leave the client connected without its subscription, which a reconnect restores. */
     @Override
+    @SuppressWarnings("ReferenceEquality") // A queue that has been created again equals the deleted one.
     public void disconnect(ServerConsumer consumer, String reason) {
         super.disconnect(consumer, reason);
         // Artemis gives the same reason when a session stops.
         if (consumer instanceof RemoteConsumer remote
                 ? remote.isQueueDeleted()
-                : server.locateQueue(consumer.getQueueName()) == null) {
+                : server.locateQueue(consumer.getQueueName()) != consumer.getQueue()) {
             writer.disconnect(MQTTReasonCodes.ADMINISTRATIVE_ACTION, reason, Duration.ZERO);
         }
     }
@@ -163,9 +179,14 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
                 consumer.individualCancel(ref.getMessageID(), false);
                 return 1;
             }
+            var key = keyOf(ref, consumer);
+            var earlierQos = deliveryCount > 1 ? session.outgoing().qosOf(key) : null;
             MqttPublishMessage packet;
             try {
-                packet = encoder.encode(ref.getMessage().toCore(), subscription, deliveryCount > 1);
+                var message = ref.getMessage().toCore();
+                packet = earlierQos == null && isUnwanted(message, subscription)
+                        ? null
+                        : encoder.encode(message, subscription, earlierQos, deliveryCount > 1);
             } catch (RuntimeException e) {
                 EncodingFailures.report(e);
                 return 0;
@@ -173,7 +194,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
             // MQTT treats a message that exceeds the client's maximum packet size as delivered.
             var isDelivered = packet == null || packet.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE;
             if (packet != null) {
-                var delivery = new OutgoingPackets.Delivery(consumer, ref.getMessageID(), keyOf(ref, consumer));
+                var delivery = new OutgoingPackets.Delivery(consumer, ref.getMessageID(), key);
                 waiting.add(new PendingPublish(packet, delivery));
                 sendWaiting();
             }
@@ -188,6 +209,14 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
                     e);
         }
         return 1;
+    }
+
+    /** Returns whether No Local excludes the message. A selector would leave it in the subscription's queue forever. */
+    private boolean isUnwanted(Message message, SubscriptionItem item) {
+        var subscription = item.getSubscription();
+        return subscription.option().isNoLocal()
+                && !MQTTUtil.isSharedSubscription(subscription.topicFilter())
+                && session.clientId().equals(message.getStringProperty(MessageUtil.CONNECTION_ID_PROPERTY_NAME));
     }
 
     @Override
@@ -234,15 +263,20 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
                 }
             });
         } catch (Exception e) {
-            LOG.debug("Failed to store a packet id for {}", artemis.connection().getRemoteAddress(), e);
-            writer.close();
+            onStorageFailure(e);
         }
         hasWaiting = !waiting.isEmpty();
+    }
+
+    private void onStorageFailure(Exception failure) {
+        LOG.debug("Failed to store a packet id for {}", artemis.connection().getRemoteAddress(), failure);
+        writer.close();
     }
 
     private boolean trySend(PendingPublish next) throws Exception {
         var packet = next.packet();
         var fixed = packet.fixedHeader();
+        var isBatched = !batch.isEmpty();
         if (fixed.qosLevel() != MqttQoS.AT_MOST_ONCE) {
             var header = session.outgoing()
                     .send(next.delivery(), fixed.qosLevel(), inFlightMax())
@@ -250,6 +284,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
             if (header == null) {
                 return false;
             }
+            isBatched |= header.isUnstored();
             packet = new MqttPublishMessage(
                     new MqttFixedHeader(
                             MqttMessageType.PUBLISH,
@@ -263,8 +298,42 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
                             packet.variableHeader().properties()),
                     packet.payload());
         }
-        writer.send(packet);
+        if (isBatched) {
+            addToBatch(packet, next.delivery().consumer());
+        } else {
+            writer.send(packet);
+        }
         return true;
+    }
+
+    private void addToBatch(MqttPublishMessage packet, ServerConsumer consumer) {
+        batch.add(packet);
+        batchBytes += packet.payload().readableBytes();
+        if (batch.size() >= BATCH_PACKETS_MAX || batchBytes >= BATCH_BYTES_MAX) {
+            sendBatch();
+        } else if (batch.size() == 1) {
+            // The queue's executor gets to this after the messages that it is delivering.
+            Executor next = consumer instanceof RemoteConsumer
+                    ? server.getThreadPool()
+                    : consumer.getQueue().getExecutor();
+            next.execute(this::sendBatch);
+        }
+    }
+
+    /** Stores the ids of the batch in one record, and sends its packets once that is durable. */
+    private synchronized void sendBatch() {
+        if (batch.isEmpty()) {
+            return;
+        }
+        try {
+            session.inContext(session.outgoing()::store);
+            batch.forEach(writer::send);
+        } catch (Exception e) {
+            batch.forEach(MqttPublishMessage::release);
+            onStorageFailure(e);
+        }
+        batch.clear();
+        batchBytes = 0;
     }
 
     /** Handles PUBACK. No packet depends on this write, so none waits for it. */
@@ -322,7 +391,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     }
 
     private void finish(Transaction tx, int packetId) throws Exception {
-        session.outgoing().finish(tx, packetId);
+        session.outgoing().finish(tx, packetId, starved.isEmpty() && !hasWaiting);
         tx.commit();
         sendWaiting();
         promptStarved();
@@ -337,6 +406,8 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         pause();
         waiting.forEach(unsent -> unsent.packet().release());
         waiting.clear();
+        batch.forEach(MqttPublishMessage::release);
+        batch.clear();
         starved.clear();
         subscriptions.clear();
     }

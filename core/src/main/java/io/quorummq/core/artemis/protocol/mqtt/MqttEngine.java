@@ -16,6 +16,7 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledFuture;
@@ -30,6 +31,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -67,9 +69,9 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
         this.context = context;
         this.texts = texts;
         this.refusals = new RejectionLog("MQTT request", context.clock());
-        this.journal = new MqttSessionJournal(server, context.level(), context.unreadableItems());
+        this.journal = new MqttSessionJournal(server, context.level(), context.unreadableItems(), new Random());
         this.subscriptions = new SubscriptionStore(server);
-        this.retained = new RetainedMessages(server, security.owners(), subscriptions);
+        this.retained = new RetainedMessages(server, security.owners());
         this.queues = new SubscriptionQueues(server, subscriptions, retained);
         this.spread = new SpreadSubscriptions(subscriptions, security.owners(), () -> context.part(RemoteEngine.class));
         this.sessions = new MqttSessionRegistry(
@@ -135,6 +137,17 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
                 || subscriptions.spreadFilters(clientId).stream()
                         .anyMatch(filter ->
                                 subscriptions.queueName(clientId, filter).equals(queue));
+    }
+
+    /** Returns the selector with which a subscriber to a queue leaves its own messages to the other consumers. */
+    public static SimpleString noLocalSelector(String clientId) {
+        return SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + " <> '" + clientId.replace("'", "''") + "'");
+    }
+
+    /** Returns the selector for a consumer with No Local, or null for a subscription's queue, which discards the messages. */
+    public @Nullable SimpleString noLocalSelector(String clientId, SimpleString queueName) {
+        var queue = server.locateQueue(queueName);
+        return queue != null && queue.getRoutingType() == RoutingType.MULTICAST ? null : noLocalSelector(clientId);
     }
 
     @Override

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
-import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
@@ -54,21 +53,18 @@ final class MqttMetadata {
         header.properties().listAll().forEach(properties::add);
         addFields(metadata, message, session, properties);
         addUserProperties(metadata, properties);
-        var fixed = packet.fixedHeader();
-        var length = MQTTUtil.calculateRemainingLength(header.topicName(), properties, packet.payload());
         var extended = new MqttPublishMessage(
-                new MqttFixedHeader(fixed.messageType(), fixed.isDup(), fixed.qosLevel(), fixed.isRetain(), length),
+                packet.fixedHeader(),
                 new MqttPublishVariableHeader(header.topicName(), header.packetId(), properties),
                 packet.payload());
-        var sizeMax = artemis.state().getClientMaxPacketSize();
-        return sizeMax == 0 || MQTTUtil.calculateMessageSize(extended) <= sizeMax ? extended : packet;
+        return PacketSize.fits(extended, artemis) ? extended : packet;
     }
 
     private static void addFields(MessageMetadata metadata, Message message, MQTTSession session, MqttProperties to) {
         metadata.contentType().ifPresent(type -> addString(MqttPropertyType.CONTENT_TYPE, type, to));
         metadata.replyTo()
                 .filter(ReplyTo::isTopic)
-                .map(topic -> MQTTUtil.getMqttTopicFromCoreAddress(topic.address(), session.getWildcardConfiguration()))
+                .map(topic -> TopicFilters.topicOf(topic.address(), session.getWildcardConfiguration()))
                 .filter(topic -> topic.indexOf(MQTTUtil.HASH) < 0 && topic.indexOf(MQTTUtil.PLUS) < 0)
                 .ifPresent(topic -> addString(MqttPropertyType.RESPONSE_TOPIC, DoubleColons.unescape(topic), to));
         var type = MqttPropertyType.CORRELATION_DATA.value();

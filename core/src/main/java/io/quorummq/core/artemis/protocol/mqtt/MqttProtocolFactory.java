@@ -10,7 +10,6 @@ import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTInterceptor;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManagerFactory;
@@ -84,7 +83,7 @@ final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
                     .getChannel()
                     .pipeline()
                     .get(MqttClientHandler.class)
-                    .opened((MQTTConnection) entry.connection);
+                    .opened(entry);
             return entry;
         }
 

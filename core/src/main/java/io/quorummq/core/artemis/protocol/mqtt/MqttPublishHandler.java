@@ -8,7 +8,6 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.queue.plugin.PolicyRejectionException;
-import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.util.HashMap;
 import java.util.Map;
@@ -78,6 +77,7 @@ final class MqttPublishHandler {
                     .addProducer(PRODUCER, MQTTProtocolManagerFactory.MQTT_PROTOCOL_NAME, ServerProducer.ANONYMOUS);
         }
         var topic = topicOf(packet);
+        TopicFilters.checkName(topic);
         var qos = packet.fixedHeader().qosLevel();
         var id = packet.variableHeader().packetId();
         var reasonCode = MQTTReasonCodes.SUCCESS;
@@ -170,20 +170,14 @@ final class MqttPublishHandler {
     }
 
     private void store(Message message) throws Exception {
-        send(message, null);
-        if (!RejectedSends.isDeadLettered(message)) {
-            retained.update(message, null);
-        }
+        retained.publish(message, null, () -> send(message, null));
     }
 
     /** Stores the message and its packet id in one transaction, so that a repeated PUBLISH is recognized after a failover. */
     private void storeOnce(Message message, int packetId) throws Exception {
         var tx = artemis.serverSession().newTransaction();
         try {
-            send(message, tx);
-            if (!RejectedSends.isDeadLettered(message)) {
-                retained.update(message, tx);
-            }
+            retained.publish(message, tx, () -> send(message, tx));
             session.incoming().commit(tx, packetId);
         } catch (Exception e) {
             tx.tryRollback();

@@ -13,17 +13,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores MQTT sessions and their QoS 2 exchanges in the message journal, where they can share a transaction with a
+ * Stores MQTT sessions and their unfinished exchanges in the message journal, where they can share a transaction with a
  * message. A record is never updated, only replaced. Nothing is written until the cluster has reached
  * {@link FeatureLevel#OWNERSHIP}.
  */
@@ -42,10 +44,12 @@ final class MqttSessionJournal {
     private final ActiveMQServer server;
     private final FeatureLevel level;
     private final UnreadableItems unreadable;
+    private final RandomGenerator random;
     private final List<RecordInfo> loadedSessions = new ArrayList<>();
     private final List<RecordInfo> loadedPackets = new ArrayList<>();
 
-    MqttSessionJournal(ActiveMQServer server, FeatureLevel level, UnreadableItems unreadable) {
+    MqttSessionJournal(ActiveMQServer server, FeatureLevel level, UnreadableItems unreadable, RandomGenerator random) {
+        this.random = random;
         this.unreadable = unreadable;
         this.server = server;
         this.level = level;
@@ -74,7 +78,11 @@ final class MqttSessionJournal {
 
     /** Replaces the record of a session. The caller must hold the session's lock. */
     void save(MqttClientSession session) throws Exception {
-        var tx = begin();
+        save(session, begin());
+    }
+
+    /** Replaces the record of a session, and commits the transaction. */
+    void save(MqttClientSession session, Transaction tx) throws Exception {
         delete(tx, session.recordId);
         var state = Objects.requireNonNull(session.state);
         var recordId = needsRecord(session) ? add(tx, SESSION, buffer -> write(buffer, state)) : NO_RECORD;
@@ -83,20 +91,36 @@ final class MqttSessionJournal {
         session.awaitsClient = false;
     }
 
+    /** Returns whether the packet ids of the session's QoS 1 messages must be stored. */
+    boolean storesQos1(MqttClientSession session) {
+        return survivesFailover(session) && level.allows(FeatureLevel.MQTT_PACKET_IDS);
+    }
+
+    private static boolean survivesFailover(MqttClientSession session) {
+        return session.recordId != NO_RECORD && session.isPersistent();
+    }
+
     /**
      * Adds a packet record and returns its id, or {@link #NO_RECORD} for a session that would not survive a failover.
      */
     long addPacket(Transaction tx, MqttClientSession session, StoredPacket packet) throws Exception {
+        return addPackets(tx, session, List.of(packet));
+    }
+
+    /** Works like {@link #addPacket} with one record for several packets of the same step. */
+    long addPackets(Transaction tx, MqttClientSession session, List<StoredPacket> packets) throws Exception {
         var state = session.state;
-        if (state == null || session.recordId == NO_RECORD || !session.isPersistent()) {
+        if (state == null || !survivesFailover(session)) {
             return NO_RECORD;
         }
         return add(tx, PACKET, buffer -> {
             buffer.writeLong(state.id());
-            buffer.writeUTF(packet.step().name());
-            buffer.writeInt(packet.packetId());
-            buffer.writeLong(packet.queueId());
-            buffer.writeLong(packet.messageId());
+            buffer.writeUTF(packets.get(0).step().name());
+            for (var packet : packets) {
+                buffer.writeInt(packet.packetId());
+                buffer.writeLong(packet.queueId());
+                buffer.writeLong(packet.messageId());
+            }
         });
     }
 
@@ -139,37 +163,44 @@ final class MqttSessionJournal {
         var sessions = new LinkedHashMap<Long, MqttClientSession>();
         for (var record : loadedSessions) {
             var session = restoreSession(record, create);
+            // Below the level, the ids in use are unknown. That leader has counted from 1, or has made the same guess.
+            session.outgoing().continueAfter(random.nextInt(Short.MAX_VALUE, MQTTUtil.TWO_BYTE_INT_MAX));
             sessions.put(Objects.requireNonNull(session.state).id(), session);
         }
         var tx = begin();
         loadedPackets.sort(Comparator.comparingLong(record -> record.id));
         for (var record : loadedPackets) {
             MqttClientSession session;
-            StoredPacket packet;
+            List<StoredPacket> packets;
             try {
                 var buffer = open(record);
                 session = sessions.get(buffer.readLong());
-                packet = new StoredPacket(
-                        StoredPacket.Step.valueOf(buffer.readUTF()),
-                        buffer.readInt(),
-                        buffer.readLong(),
-                        buffer.readLong());
+                packets = readPackets(buffer);
             } catch (RuntimeException e) {
                 sessions.put(record.id, standIn(create.apply(UNKNOWN_CLIENT_PREFIX + record.id), record.id, record, e));
                 continue;
             }
             if (session == null) {
                 delete(tx, record.id);
-            } else if (packet.step() == StoredPacket.Step.RECEIVED) {
-                session.incoming().load(packet.packetId(), record.id);
+            } else if (packets.get(0).step() == StoredPacket.Step.RECEIVED) {
+                session.incoming().load(packets.get(0).packetId(), record.id);
             } else {
-                session.outgoing().load(packet, record.id);
+                session.outgoing().load(packets, record.id);
             }
         }
         tx.commit();
         loadedSessions.clear();
         loadedPackets.clear();
         return sessions.values();
+    }
+
+    private static List<StoredPacket> readPackets(ActiveMQBuffer buffer) {
+        var step = StoredPacket.Step.valueOf(buffer.readUTF());
+        var packets = new ArrayList<StoredPacket>();
+        do {
+            packets.add(new StoredPacket(step, buffer.readInt(), buffer.readLong(), buffer.readLong()));
+        } while (buffer.readable());
+        return packets;
     }
 
     private static void write(ActiveMQBuffer buffer, SessionRecord state) {

@@ -278,13 +278,14 @@ final class MqttSessionRegistry {
         }
     }
 
-    private void publishWill(MqttClientSession session) {
+    private void publishWill(MqttClientSession session) throws Exception {
         var state = Objects.requireNonNull(session.state);
         var will = state.will();
         if (will != null) {
-            wills.publish(will, Objects.requireNonNull(state.owner()), session.willPublisher, clock.millis());
+            var tx = wills.publish(will, Objects.requireNonNull(state.owner()), session.willPublisher, clock.millis());
             session.state = state.withoutWill();
             session.willPublisher = null;
+            journal.save(session, tx);
         }
     }
 

@@ -74,9 +74,8 @@ final class MqttSubscribeHandler {
             throws Exception {
         var reasonCodes = new ArrayList<Integer>();
         shardError = null;
-        for (var subscription : packet.payload().topicSubscriptions()) {
-            var resolved = new MqttTopicSubscription(resolve(subscription.topicFilter()), subscription.option());
-            var reasonCode = subscribe(resolved, packet, artemisHandler);
+        for (var subscription : resolve(packet)) {
+            var reasonCode = subscribe(subscription, packet, artemisHandler);
             if (reasonCode.isEmpty()) {
                 break;
             }
@@ -91,6 +90,21 @@ final class MqttSubscribeHandler {
                 new MqttMessageIdAndPropertiesVariableHeader(
                         MqttPacketFields.id(packet), writer.propertiesOfAck(shardError)),
                 new MqttSubAckPayload(reasonCodes)));
+    }
+
+    /** Checks all filters before any takes effect. */
+    private List<MqttTopicSubscription> resolve(MqttSubscribeMessage packet) throws Exception {
+        var resolved = new ArrayList<MqttTopicSubscription>();
+        for (var subscription : packet.payload().topicSubscriptions()) {
+            var filter = resolve(subscription.topicFilter());
+            TopicFilters.checkFilter(filter);
+            if (subscription.option().isNoLocal() && MQTTUtil.isSharedSubscription(filter)) {
+                throw new PacketRejectedException(
+                        MQTTReasonCodes.PROTOCOL_ERROR, "the shared subscription " + filter + " cannot have No Local");
+            }
+            resolved.add(new MqttTopicSubscription(filter, subscription.option()));
+        }
+        return resolved;
     }
 
     private Optional<Integer> subscribe(
@@ -121,6 +135,12 @@ final class MqttSubscribeHandler {
             return rejectQueueName(filter);
         }
         store.trackFilter(filter);
+        if (!isNew && existing != null) {
+            // Artemis would replace the consumer if No Local changes, and so resend the unacknowledged messages.
+            artemis.state().getSubscriptionItem(filter).update(subscription, subscriptionId(packet));
+        } else if (existing == null && MQTTUtil.isSharedSubscription(filter) && !openShared(filter)) {
+            return rejection(MQTTReasonCodes.NOT_AUTHORIZED);
+        }
         var result = delegateToArtemis(artemisHandler, withoutRetained(subscription, packet))
                 .map(ack -> ((MqttSubAckMessage) ack).payload().reasonCodes().get(0));
         var isSubscribed = artemis.state().getSubscriptionItem(filter) != null;
@@ -130,6 +150,23 @@ final class MqttSubscribeHandler {
             sendRetained(filter, name);
         }
         return result;
+    }
+
+    /** Creates the queue of a shared subscription, which Artemis would not make durable for a clean session. */
+    private boolean openShared(String filter) throws Exception {
+        try {
+            spread.openLocal(filter);
+            return true;
+        } catch (ActiveMQSecurityException alreadyLogged) {
+            return false;
+        }
+    }
+
+    private static @Nullable Integer subscriptionId(MqttSubscribeMessage packet) {
+        return MQTTUtil.getProperty(
+                Integer.class,
+                packet.idAndPropertiesVariableHeader().properties(),
+                MqttPropertyType.SUBSCRIPTION_IDENTIFIER);
     }
 
     /** Logs and returns the reason why this shard cannot serve an address. */
@@ -156,12 +193,8 @@ final class MqttSubscribeHandler {
 
     private Optional<Integer> subscribeSpread(
             MqttTopicSubscription subscription, MqttSubscribeMessage packet, boolean isNew) throws Exception {
-        var id = MQTTUtil.getProperty(
-                Integer.class,
-                packet.idAndPropertiesVariableHeader().properties(),
-                MqttPropertyType.SUBSCRIPTION_IDENTIFIER);
         try {
-            return spread.subscribe(subscription, id, wantsRetained(subscription, isNew))
+            return spread.subscribe(subscription, subscriptionId(packet), wantsRetained(subscription, isNew))
                     ? Optional.of(subscription.qualityOfService().value())
                     : rejectQueueName(subscription.topicFilter());
         } catch (ActiveMQSecurityException alreadyLogged) {
@@ -254,12 +287,13 @@ final class MqttSubscribeHandler {
 
     /**
      * Stores the subscriptions. This is skipped for an MQTT 3 session that ends with its connection, because its queues
-     * are not durable, unless one is on another shard and so survives a failover of this one.
+     * are not durable, unless one is shared or on another shard, and so survives a failover of this one.
      */
     private void store() throws Exception {
         if (artemis.isMqtt5()
                 || session.isPersistent()
                 || session.isInSubscriptionStore
+                || artemis.state().getSubscriptionsPlusID().keySet().stream().anyMatch(MQTTUtil::isSharedSubscription)
                 || !engine.subscriptions().spreadFilters(session.clientId()).isEmpty()) {
             engine.sessions().storeSubscriptions(session, artemis.state());
         }

@@ -37,6 +37,7 @@ record MqttWill(CoreMessage message, Duration delay, Duration timeToLive) {
             throw new PacketRejectedException(
                     MQTTReasonCodes.MALFORMED_PACKET, "the will has no topic or an invalid QoS");
         }
+        TopicFilters.checkName(topic);
         var properties = Objects.requireNonNullElse(payload.willProperties(), MqttProperties.NO_PROPERTIES);
         var qos = MqttQoS.valueOf(connect.variableHeader().willQos());
         var message = (CoreMessage) MqttPublishHandler.toMessage(

@@ -4,11 +4,13 @@ package io.quorummq.core.artemis.protocol.mqtt;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -18,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the packet ids of messages that were sent to an MQTT client and whose exchange is unfinished. A message keeps
- * its id when it is resent, which lets the client recognize a QoS 2 message that it already has. No method calls a
- * queue or a consumer, so this object's lock can be taken while theirs are held.
+ * its id when it is resent, even by the next leader, so a late acknowledgement never applies to another message. No
+ * method calls a queue or a consumer, so this object's lock can be taken while theirs are held.
  */
 final class OutgoingPackets {
     /**
@@ -43,6 +45,14 @@ final class OutgoingPackets {
     private final Map<Integer, Exchange> byPacketId = new LinkedHashMap<>();
 
     private final Map<MessageKey, Exchange> byMessage = new HashMap<>();
+
+    /** The QoS 1 exchanges that were interrupted, by the id of their queue. Some may have been resent since. */
+    private final Map<Long, Set<Exchange>> interrupted = new HashMap<>();
+
+    /** The QoS 1 exchanges whose packets wait for {@link #store}. */
+    private final List<Exchange> unstored = new ArrayList<>(0);
+
+    private final SharedPacketRecords records;
     private final AtomicInteger inFlight = new AtomicInteger();
     private int exactlyOnceInFlight;
     private int lastId;
@@ -50,18 +60,71 @@ final class OutgoingPackets {
     OutgoingPackets(MqttSessionJournal journal, MqttClientSession session) {
         this.journal = journal;
         this.session = session;
+        this.records = new SharedPacketRecords(journal);
     }
 
-    synchronized void load(StoredPacket stored, long recordId) {
+    synchronized void continueAfter(int packetId) {
+        lastId = packetId;
+    }
+
+    /** Loads the packets of one record. Older records must come first. */
+    synchronized void load(List<StoredPacket> packets, long recordId) {
+        if (packets.get(0).step() != StoredPacket.Step.SENT_QOS_1) {
+            loadExactlyOnce(packets.get(0), recordId);
+            return;
+        }
+        var record = records.add(recordId, packets.size());
+        for (var stored : packets) {
+            var exchange = new Exchange(stored.packetId(), new MessageKey(stored.queueId(), stored.messageId()), false);
+            exchange.sharedRecord = record;
+            lastId = exchange.packetId;
+            add(exchange);
+            markInterrupted(exchange);
+        }
+    }
+
+    private void loadExactlyOnce(StoredPacket stored, long recordId) {
         var exchange = new Exchange(stored.packetId(), new MessageKey(stored.queueId(), stored.messageId()), true);
         exchange.recordId = recordId;
         exchange.isReleased = stored.step() == StoredPacket.Step.RELEASED;
-        byPacketId.put(exchange.packetId, exchange);
+        add(exchange);
         if (exchange.isReleased) {
             count(exchange, 1);
-        } else {
-            byMessage.put(exchange.message, exchange);
+            byMessage.remove(exchange.message);
         }
+    }
+
+    /** Adds an exchange, in place of an interrupted QoS 1 exchange with the same id. */
+    private void add(Exchange exchange) {
+        var replaced = byPacketId.get(exchange.packetId);
+        if (replaced != null) {
+            remove(replaced);
+        }
+        byPacketId.put(exchange.packetId, exchange);
+        byMessage.put(exchange.message, exchange);
+    }
+
+    private void remove(Exchange exchange) {
+        byPacketId.remove(exchange.packetId);
+        byMessage.remove(exchange.message, exchange);
+        records.release(exchange.sharedRecord);
+        if (exchange.wasInterrupted) {
+            interrupted.computeIfPresent(
+                    exchange.message.queueId(), (id, all) -> all.remove(exchange) && all.isEmpty() ? null : all);
+        }
+    }
+
+    private void markInterrupted(Exchange exchange) {
+        exchange.wasInterrupted = true;
+        interrupted
+                .computeIfAbsent(exchange.message.queueId(), id -> new HashSet<>())
+                .add(exchange);
+    }
+
+    /** Returns the QoS with which a message has been sent, or null unless its exchange is unfinished. */
+    synchronized @Nullable MqttQoS qosOf(MessageKey message) {
+        var exchange = byMessage.get(message);
+        return exchange == null ? null : exchange.qos();
     }
 
     /** Returns the number of exchanges that count toward the client's receive maximum. Takes no lock. */
@@ -70,7 +133,8 @@ final class OutgoingPackets {
     }
 
     /**
-     * Begins or repeats the exchange for a message. The id of a QoS 2 message is written to the journal.
+     * Begins or repeats the exchange for a message. The id of a QoS 2 message is written to the journal, and that of a
+     * QoS 1 message is left to {@link #store}.
      *
      * @return the packet header, or empty if too many exchanges are unfinished
      */
@@ -87,24 +151,50 @@ final class OutgoingPackets {
             count(exchange, 1);
         }
         exchange.delivery = delivery;
-        return Optional.of(new Header(
-                exchange.packetId, exchange.isExactlyOnce ? MqttQoS.EXACTLY_ONCE : MqttQoS.AT_LEAST_ONCE, isRepeated));
+        return Optional.of(new Header(exchange.packetId, exchange.qos(), isRepeated, !unstored.isEmpty()));
     }
 
     private Exchange begin(MessageKey key, boolean isExactlyOnce) throws Exception {
         do {
             lastId = lastId % MQTTUtil.TWO_BYTE_INT_MAX + 1;
-        } while (byPacketId.containsKey(lastId));
+        } while (isInUse(lastId));
         var exchange = new Exchange(lastId, key, isExactlyOnce);
         if (isExactlyOnce) {
             var tx = journal.begin();
             exchange.recordId = journal.addPacket(
                     tx, session, new StoredPacket(StoredPacket.Step.SENT, lastId, key.queueId(), key.messageId()));
             tx.commit();
+        } else if (journal.storesQos1(session)) {
+            unstored.add(exchange);
         }
-        byPacketId.put(lastId, exchange);
-        byMessage.put(key, exchange);
+        add(exchange);
         return exchange;
+    }
+
+    /** A QoS 1 message that has not been resent while all other ids were used has left its queue in another way. */
+    private boolean isInUse(int packetId) {
+        var exchange = byPacketId.get(packetId);
+        return exchange != null && (exchange.isExactlyOnce || exchange.delivery != null);
+    }
+
+    /** Writes the ids of all QoS 1 exchanges that have begun since the last call. */
+    synchronized void store() throws Exception {
+        unstored.removeIf(exchange -> !exchange.equals(byPacketId.get(exchange.packetId)));
+        if (unstored.isEmpty()) {
+            return;
+        }
+        var packets = new ArrayList<StoredPacket>(unstored.size());
+        for (var exchange : unstored) {
+            var key = exchange.message;
+            packets.add(
+                    new StoredPacket(StoredPacket.Step.SENT_QOS_1, exchange.packetId, key.queueId(), key.messageId()));
+        }
+        var tx = journal.begin();
+        var record = records.add(journal.addPackets(tx, session, packets), packets.size());
+        unstored.forEach(exchange -> exchange.sharedRecord = record);
+        unstored.clear();
+        records.deleteUnused(tx);
+        tx.commit();
     }
 
     /**
@@ -171,12 +261,24 @@ final class OutgoingPackets {
         }
     }
 
-    /** Ends an exchange that is in flight. */
-    synchronized void finish(Transaction tx, int packetId) throws Exception {
-        var exchange = Objects.requireNonNull(byPacketId.remove(packetId));
-        byMessage.remove(exchange.message, exchange);
+    /**
+     * Ends an exchange that is in flight.
+     *
+     * @param isCaughtUp whether no message waits for the client's receive maximum
+     */
+    synchronized void finish(Transaction tx, int packetId, boolean isCaughtUp) throws Exception {
+        var exchange = Objects.requireNonNull(byPacketId.get(packetId));
+        remove(exchange);
         count(exchange, -1);
         journal.delete(tx, exchange.recordId);
+        if (isCaughtUp && !interrupted.isEmpty() && !exchange.isExactlyOnce && !exchange.wasInterrupted) {
+            // A queue resends before it sends new messages, so the others were acknowledged, have expired or went
+            // elsewhere.
+            List.copyOf(interrupted.getOrDefault(exchange.message.queueId(), Set.of())).stream()
+                    .filter(Exchange::isInterrupted)
+                    .forEach(this::remove);
+        }
+        records.deleteUnused(tx);
     }
 
     /**
@@ -189,11 +291,10 @@ final class OutgoingPackets {
             if (exchange.delivery != null) {
                 exchange.delivery = null;
                 count(exchange, -1);
-            } else if (!exchange.isExactlyOnce) {
-                byPacketId.remove(exchange.packetId);
-                byMessage.remove(exchange.message);
             }
-            if (exchange.isExactlyOnce && !exchange.isReleased) {
+            if (!exchange.isExactlyOnce) {
+                markInterrupted(exchange);
+            } else if (!exchange.isReleased) {
                 exactlyOnce.add(exchange);
             }
         }
@@ -207,7 +308,11 @@ final class OutgoingPackets {
     synchronized void clear(Transaction tx) throws Exception {
         for (var exchange : byPacketId.values()) {
             journal.delete(tx, exchange.recordId);
+            records.release(exchange.sharedRecord);
         }
+        records.clear(tx);
+        unstored.clear();
+        interrupted.clear();
         byPacketId.clear();
         byMessage.clear();
         inFlight.set(0);
@@ -224,8 +329,8 @@ final class OutgoingPackets {
     /** A message that a consumer of the current connection holds under the given id. */
     record Delivery(ServerConsumer consumer, long messageId, MessageKey key) {}
 
-    /** The fields of a PUBLISH packet that identify its exchange. */
-    record Header(int packetId, MqttQoS qos, boolean isRepeated) {}
+    /** The fields of a PUBLISH packet that identify its exchange, and whether it has to wait for {@link #store}. */
+    record Header(int packetId, MqttQoS qos, boolean isRepeated, boolean isUnstored) {}
 
     /** Identifies a message in every delivery. */
     record MessageKey(long queueId, long messageId) {}
@@ -236,6 +341,8 @@ final class OutgoingPackets {
         final boolean isExactlyOnce;
         long recordId = MqttSessionJournal.NO_RECORD;
         boolean isReleased;
+        boolean wasInterrupted;
+        SharedPacketRecords.@Nullable Entry sharedRecord;
 
         @Nullable
         Delivery delivery;
@@ -244,6 +351,10 @@ final class OutgoingPackets {
             this.packetId = packetId;
             this.message = message;
             this.isExactlyOnce = isExactlyOnce;
+        }
+
+        MqttQoS qos() {
+            return isExactlyOnce ? MqttQoS.EXACTLY_ONCE : MqttQoS.AT_LEAST_ONCE;
         }
 
         boolean isInterrupted() {

@@ -38,20 +38,22 @@ final class PublishEncoder {
         this.artemis = artemis;
     }
 
-    /** Returns the packet, or null if it exceeds the client's maximum packet size. */
+    /**
+     * Returns the packet, or null if it exceeds the client's maximum packet size.
+     *
+     * @param earlierQos the QoS of the unfinished exchange that the packet repeats, if any
+     */
     @Nullable
-    MqttPublishMessage encode(ICoreMessage message, SubscriptionItem subscription, boolean isRedelivery) {
+    MqttPublishMessage encode(
+            ICoreMessage message, SubscriptionItem subscription, @Nullable MqttQoS earlierQos, boolean isRedelivery) {
         var option = subscription.getSubscription().option();
-        var qos = MqttQoS.valueOf(Math.min(option.qos().value(), qosOf(message)));
+        var qos = earlierQos != null
+                ? earlierQos
+                : MqttQoS.valueOf(Math.min(option.qos().value(), qosOf(message)));
         var isRetained = message.containsProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY)
                 || (option.isRetainAsPublished() && message.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY));
         var topic = DoubleColons.unescape(topicOf(message, subscription));
-        var properties = artemis.isMqtt5() ? propertiesOf(message) : null;
-        var alias = aliasFor(topic);
-        if (properties != null && alias > 0) {
-            addInteger(MqttPropertyType.TOPIC_ALIAS, alias, properties);
-        }
-        var name = aliases.containsKey(topic) ? "" : topic;
+        var properties = artemis.isMqtt5() ? propertiesOf(message, subscription.getId()) : null;
         var payload = payloadOf(message);
         var packet = new MqttPublishMessage(
                 new MqttFixedHeader(
@@ -59,24 +61,43 @@ final class PublishEncoder {
                         isRedelivery && qos != MqttQoS.AT_MOST_ONCE,
                         qos,
                         isRetained,
-                        MQTTUtil.calculateRemainingLength(name, properties, payload)),
-                new MqttPublishVariableHeader(name, 0, properties),
+                        payload.readableBytes()),
+                new MqttPublishVariableHeader(topic, 0, properties),
                 payload);
-        var sizeMax = artemis.state().getClientMaxPacketSize();
-        if (artemis.isMqtt5() && sizeMax > 0 && MQTTUtil.calculateMessageSize(packet) > sizeMax) {
-            packet.release();
-            return null;
+        if (!artemis.isMqtt5()) {
+            return packet;
         }
         try {
-            packet = MqttMetadata.addTo(packet, message, artemis);
+            packet = withAlias(MqttMetadata.addTo(packet, message, artemis));
         } catch (RuntimeException e) {
             payload.release();
             throw e;
         }
-        if (alias > 0) {
-            aliases.put(topic, alias);
+        if (PacketSize.fits(packet, artemis)) {
+            return packet;
         }
-        return packet;
+        packet.release();
+        return null;
+    }
+
+    /** Returns the packet with the alias of its topic, unless none is free or the packet would be too large. */
+    private MqttPublishMessage withAlias(MqttPublishMessage packet) {
+        var header = packet.variableHeader();
+        var alias = aliasFor(header.topicName());
+        if (alias == 0) {
+            return packet;
+        }
+        var properties = new MqttProperties();
+        header.properties().listAll().forEach(properties::add);
+        addInteger(MqttPropertyType.TOPIC_ALIAS, alias, properties);
+        var name = aliases.containsKey(header.topicName()) ? "" : header.topicName();
+        var aliased = new MqttPublishMessage(
+                packet.fixedHeader(), new MqttPublishVariableHeader(name, 0, properties), packet.payload());
+        if (!PacketSize.fits(aliased, artemis)) {
+            return packet;
+        }
+        aliases.put(header.topicName(), alias);
+        return aliased;
     }
 
     /**
@@ -94,7 +115,7 @@ final class PublishEncoder {
         if (!wasPublishedToQueue && !wildcards.isWild(MQTTUtil.getCoreAddressFromMqttTopic(filter, wildcards))) {
             return filter;
         }
-        var topic = MQTTUtil.getMqttTopicFromCoreAddress(Objects.toString(message.getAddress(), ""), wildcards);
+        var topic = TopicFilters.topicOf(Objects.toString(message.getAddress(), ""), wildcards);
         // A client closes its connection if a topic is empty or has one of these characters.
         return topic.isEmpty() ? "_" : topic.replace('+', '_').replace('#', '_').replace('\0', '_');
     }
@@ -108,7 +129,7 @@ final class PublishEncoder {
 
     /** Returns the topic's alias, or the next free one, or 0 if none is free. */
     private int aliasFor(String topic) {
-        var allowed = artemis.isMqtt5() ? artemis.state().getClientTopicAliasMaximum() : null;
+        var allowed = artemis.state().getClientTopicAliasMaximum();
         var isFree = allowed != null && aliases.size() < Math.min(allowed, ALIASES_MAX);
         return aliases.getOrDefault(topic, isFree ? aliases.size() + 1 : 0);
     }
@@ -128,7 +149,7 @@ final class PublishEncoder {
         return payload;
     }
 
-    private MqttProperties propertiesOf(Message message) {
+    private MqttProperties propertiesOf(Message message, @Nullable Integer subscriptionId) {
         var properties = new MqttProperties();
         if (message.getObjectProperty(MQTTUtil.MQTT_PAYLOAD_FORMAT_INDICATOR_KEY) instanceof Number format
                 && (format.intValue() == 0 || format.intValue() == 1)) {
@@ -146,9 +167,9 @@ final class PublishEncoder {
         MqttFields.orderedUserProperties(message).stream()
                 .filter(pair -> isEncodable(pair.getKey()) && isEncodable(pair.getValue()))
                 .forEach(pair -> properties.add(new MqttProperties.UserProperty(pair.getKey(), pair.getValue())));
-        var ids = artemis.state().getMatchingSubscriptionIdentifiers(message.getAddress());
-        if (ids != null) {
-            ids.forEach(id -> addInteger(MqttPropertyType.SUBSCRIPTION_IDENTIFIER, id, properties));
+        // Each matching subscription has its own copy of the message.
+        if (subscriptionId != null) {
+            addInteger(MqttPropertyType.SUBSCRIPTION_IDENTIFIER, subscriptionId, properties);
         }
         if (message.getExpiration() != 0) {
             // The interval is unsigned.

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
+import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.queue.MessageEnd;
 import java.util.LinkedHashSet;
@@ -12,11 +13,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.config.WildcardConfiguration;
+import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
@@ -41,7 +46,6 @@ final class RetainedMessages {
 
     private final ActiveMQServer server;
     private final TenantResolver owners;
-    private final SubscriptionStore subscriptions;
 
     /** The newest value of each queue, for as long as it may not be visible in the queue yet. */
     private final Map<Queue, RetainedValue> arriving = new ConcurrentHashMap<>();
@@ -53,13 +57,32 @@ final class RetainedMessages {
     private final List<Object> locks =
             IntStream.range(0, LOCKS).mapToObj(i -> new Object()).toList();
 
+    /** Held for reading from the routing of a message until it is retained, so that a new subscriber gets one of the two. */
+    private final ReadWriteLock publishing = new ReentrantReadWriteLock();
+
     private @Nullable Executor cleaner;
     private volatile boolean isClosed;
 
-    RetainedMessages(ActiveMQServer server, TenantResolver owners, SubscriptionStore subscriptions) {
-        this.subscriptions = subscriptions;
+    RetainedMessages(ActiveMQServer server, TenantResolver owners) {
         this.owners = owners;
         this.server = server;
+    }
+
+    /** Sends a message, and then {@linkplain #update retains} it unless it was rejected. */
+    void publish(Message message, @Nullable Transaction tx, MqttClientSession.Step send) throws Exception {
+        if (!message.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY)) {
+            send.run();
+            return;
+        }
+        publishing.readLock().lock();
+        try {
+            send.run();
+            if (!RejectedSends.isDeadLettered(message)) {
+                update(message, tx);
+            }
+        } finally {
+            publishing.readLock().unlock();
+        }
     }
 
     /**
@@ -168,17 +191,20 @@ final class RetainedMessages {
 
     /** Adds the retained messages of all topics that match this address to the queue of a subscription. */
     void copyTo(Queue subscription, SimpleString address) throws Exception {
+        awaitPublishers();
         var storage = server.getStorageManager();
         var tx = new TransactionImpl(storage);
         try {
-            var pattern = MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + address;
+            var pattern = MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + TopicFilters.widened(address, wildcards());
             var names = new LinkedHashSet<>(queuesAt(pattern));
             if (!pattern.equals(earlierAddress(pattern))) {
                 names.addAll(queuesAt(earlierAddress(pattern)));
             }
             for (var name : names) {
                 var queue = server.locateQueue(name);
-                var copy = queue == null ? Optional.<Message>empty() : copyOfNewest(queue, address);
+                var copy = queue == null
+                        ? Optional.<Message>empty()
+                        : copyOfNewest(queue, address, subscription.getFilter());
                 if (copy.isPresent()) {
                     copy.get().putStringProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY, (String) null);
                     MQTTUtil.sendMessageDirectlyToQueue(storage, server.getPostOffice(), copy.get(), subscription, tx);
@@ -191,11 +217,18 @@ final class RetainedMessages {
         }
     }
 
+    /** Waits until the messages that have been routed so far are retained. */
+    @SuppressWarnings("LockNotBeforeTry")
+    private void awaitPublishers() {
+        publishing.writeLock().lock();
+        publishing.writeLock().unlock();
+    }
+
     private List<SimpleString> queuesAt(String pattern) throws Exception {
         return server.bindingQuery(SimpleString.of(pattern)).getQueueNames();
     }
 
-    private Optional<Message> copyOfNewest(Queue queue, SimpleString pattern) {
+    private Optional<Message> copyOfNewest(Queue queue, SimpleString pattern, @Nullable Filter selector) {
         synchronized (lockOf(queue)) {
             var newest = arriving.get(queue);
             try (var stored = queue.browserIterator()) {
@@ -209,7 +242,9 @@ final class RetainedMessages {
             return Optional.ofNullable(newest)
                     .map(RetainedValue::message)
                     .filter(message -> !isEmpty(message) && !message.isExpired())
-                    .filter(message -> subscriptions.matches(topicOf(queue, message), pattern))
+                    .filter(message -> TopicFilters.matches(topicOf(queue, message), pattern, wildcards()))
+                    // The selector keeps the topics that begin with $ from a filter that begins with a wildcard.
+                    .filter(message -> selector == null || selector.match(message))
                     .map(message -> message.copy(server.getStorageManager().generateID()));
         }
     }
@@ -224,6 +259,10 @@ final class RetainedMessages {
 
     private static boolean isEmpty(Message message) {
         return !message.isLargeMessage() && message instanceof ICoreMessage core && core.getBodyBufferSize() == 0;
+    }
+
+    private WildcardConfiguration wildcards() {
+        return server.getConfiguration().getWildcardConfiguration();
     }
 
     private Object lockOf(Queue queue) {

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +90,7 @@ final class SpreadSubscriber {
             queue = open(filter);
             var wasNoLocal = item.getSubscription().option().isNoLocal();
             item.update(subscription, id);
-            if (wasNoLocal != subscription.option().isNoLocal()) {
+            if (wasNoLocal != subscription.option().isNoLocal() && !isOwnQueue(filter, queue)) {
                 consume(item, queue);
             }
         }
@@ -130,21 +130,39 @@ final class SpreadSubscriber {
     }
 
     private String open(String filter) throws Exception {
+        return spread.ask(
+                        names(), Request.OPEN, session, filter, Boolean.toString(isDurable(filter)), selectorOf(filter))
+                .get(0);
+    }
+
+    /** Creates the queue of a subscription that involves no other shard. */
+    void openLocal(String filter) throws Exception {
+        engine.queues()
+                .open(session.clientId(), filter, isDurable(filter), selectorOf(filter), artemis.serverSession());
+    }
+
+    /** A persistent session may join a shared subscription later. */
+    private boolean isDurable(String filter) {
+        return artemis.isMqtt5() || session.isPersistent() || MQTTUtil.isSharedSubscription(filter);
+    }
+
+    private boolean isOwnQueue(String filter, String queue) {
+        return store.queueName(session.clientId(), filter).toString().equals(queue);
+    }
+
+    private String selectorOf(String filter) {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
         var address = store.address(filter);
         var selector = address.startsWith(wildcards.getSingleWord()) || address.startsWith(wildcards.getAnyWords())
                 ? protocol.getMessageFilterNoDollar()
                 : protocol.getMessageFilter();
-        var isDurable = artemis.isMqtt5() || session.isPersistent();
-        return spread.ask(names(), Request.OPEN, session, filter, Boolean.toString(isDurable), selector.toString())
-                .get(0);
+        return selector.toString();
     }
 
     private void consume(SubscriptionItem item, String queue) throws Exception {
         var subscription = item.getSubscription();
-        var selector = subscription.option().isNoLocal()
-                ? MessageUtil.CONNECTION_ID_PROPERTY_NAME + " <> '"
-                        + session.clientId().replace("'", "''") + "'"
+        var selector = subscription.option().isNoLocal() && !isOwnQueue(subscription.topicFilter(), queue)
+                ? MqttEngine.noLocalSelector(session.clientId())
                 : null;
         if (item.getConsumer() != null) {
             item.getConsumer().setStarted(false);
@@ -156,12 +174,7 @@ final class SpreadSubscriber {
         var name = address.endsWith(":") ? queue : CompositeAddress.toFullyQualified(address, queue);
         var consumer = artemis.serverSession()
                 .createConsumer(
-                        server.getStorageManager().generateID(),
-                        SimpleString.of(name),
-                        SimpleString.of(selector),
-                        false,
-                        false,
-                        -1);
+                        server.getStorageManager().generateID(), SimpleString.of(name), selector, false, false, -1);
         consumer.setProtocolData(deliveries);
         item.setConsumer(consumer);
         consumer.setStarted(true);

@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 /**
- * The stored state of an unfinished MQTT QoS 2 exchange, which lets it continue after a failover. Only a packet that
+ * The stored state of an unfinished MQTT exchange, which lets it continue after a failover. Only a packet that
  * the broker sent refers to a queue and a message.
  */
 record StoredPacket(Step step, int packetId, long queueId, long messageId) {
@@ -21,6 +21,8 @@ record StoredPacket(Step step, int packetId, long queueId, long messageId) {
         /** The broker has sent a message and waits for PUBREC. */
         SENT,
         /** The broker has sent PUBREL and waits for PUBCOMP. */
-        RELEASED
+        RELEASED,
+        /** The broker has sent a QoS 1 message and waits for PUBACK. One record has any number of these. */
+        SENT_QOS_1
     }
 }

@@ -54,11 +54,9 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
                         : List.of(isForeign(queue, filter, request.get(3), client) ? FOREIGN : PRESENT);
             }
             case OPEN -> {
-                var wanted = QueueConfiguration.of(name)
-                        .setAddress(store.address(filter))
-                        .setDurable(Boolean.parseBoolean(request.get(3)))
-                        .setFilterString(request.get(4));
-                return List.of(open(wanted, client.call()).toString());
+                var isDurable = Boolean.parseBoolean(request.get(3));
+                return List.of(open(clientId, filter, isDurable, request.get(4), client.call())
+                        .toString());
             }
             case SEND_RETAINED -> {
                 var queue = server.locateQueue(request.get(3));
@@ -128,8 +126,13 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
     }
 
     /** Follows Artemis' rules: a subscriber to a topic gets a queue of its own, and one to a queue consumes from it. */
-    private SimpleString open(QueueConfiguration wanted, ServerSession client) throws Exception {
-        var address = wanted.getAddress();
+    SimpleString open(String clientId, String filter, boolean isDurable, String selector, ServerSession client)
+            throws Exception {
+        var address = store.address(filter);
+        var wanted = QueueConfiguration.of(store.queueName(clientId, filter))
+                .setAddress(address)
+                .setDurable(isDurable)
+                .setFilterString(selector);
         var existing = server.locateQueue(wanted.getName());
         if (existing != null) {
             if (!existing.getAddress().equals(address)) {
@@ -145,7 +148,8 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
             if (!queues.isEmpty()) {
                 return queues.contains(address) ? address : queues.get(0);
             }
-            return create(wanted.setName(address).setRoutingType(RoutingType.ANYCAST), client);
+            return create(
+                    wanted.setName(address).setRoutingType(RoutingType.ANYCAST).setDurable(true), client);
         }
         return create(wanted.setRoutingType(RoutingType.MULTICAST), client);
     }

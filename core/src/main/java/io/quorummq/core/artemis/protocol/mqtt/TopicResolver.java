@@ -4,8 +4,6 @@ package io.quorummq.core.artemis.protocol.mqtt;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -28,22 +26,20 @@ record TopicResolver(
         SpreadSubscriptions spread,
         String user,
         Map<SimpleString, RoutingType> prefixes) {
-    /** How long a publisher waits for the shard of a response topic, which otherwise stays as it is. */
-    private static final long RESPONSE_TOPIC_MILLIS_MAX = 1000;
-
-    /** Resolves the topic and the response topic of a message that the client publishes, and returns that message. */
-    Message resolve(Message message) throws Exception {
-        if (CompositeAddress.isFullyQualified(message.getAddress()) && level.allows(FeatureLevel.MQTT_COLONS)) {
+    /**
+     * Resolves the topic of a message that the client publishes, and returns that message. Its response topic is always
+     * escaped, because the shard that knows whether it names a queue may be unavailable.
+     */
+    Message resolve(Message message) {
+        if (!level.allows(FeatureLevel.MQTT_COLONS)) {
+            return message;
+        }
+        if (CompositeAddress.isFullyQualified(message.getAddress())) {
             message.setAddress(destinationOf(message.getAddress()));
         }
         var response = message.getStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY);
         if (CompositeAddress.isFullyQualified(response)) {
-            var isQueue = namesQueue(response)
-                    .orTimeout(RESPONSE_TOPIC_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                    .exceptionally(unavailable -> true);
-            if (!spread.shards().block(isQueue)) {
-                message.putStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY, DoubleColons.escape(response));
-            }
+            message.putStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY, DoubleColons.escape(response));
         }
         return message;
     }
@@ -73,8 +69,7 @@ record TopicResolver(
      */
     String resolveFilter(String filter) throws Exception {
         var topic = MQTTUtil.decomposeSharedSubscriptionTopicFilter(filter).getB();
-        if (CompositeAddress.isFullyQualified(topic)
-                && (isAlwaysQualified(topic) || spread.shards().block(namesQueue(topic)))) {
+        if (CompositeAddress.isFullyQualified(topic) && (isAlwaysQualified(topic) || namesQueue(topic))) {
             var share = filter.substring(0, filter.length() - topic.length());
             return DoubleColons.escape(share) + CompositeAddress.extractAddressName(topic);
         }
@@ -90,18 +85,18 @@ record TopicResolver(
                         && CompositeAddress.extractQueueName(filter).isEmpty());
     }
 
-    private CompletableFuture<Boolean> namesQueue(String topic) {
+    private boolean namesQueue(String topic) throws Exception {
         if (!level.allows(FeatureLevel.MQTT_COLONS)) {
-            return CompletableFuture.completedFuture(true);
+            return true;
         }
         var name = withoutPrefix(MQTTUtil.getCoreAddressFromMqttTopic(
                 topic, server.getConfiguration().getWildcardConfiguration()));
         if (!mayNameQueue(name)) {
-            return CompletableFuture.completedFuture(false);
+            return false;
         }
         return spread.owners().isRemote(name)
-                ? spread.namesQueue(name)
-                : CompletableFuture.completedFuture(queues.namesQueue(name));
+                ? spread.shards().block(spread.namesQueue(name))
+                : queues.namesQueue(name);
     }
 
     private boolean mayNameQueue(String name) {

@@ -8,7 +8,6 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
-import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.queue.MessageEnd;
@@ -21,6 +20,8 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -40,23 +41,24 @@ record WillPublisher(
      *
      * @param connection the publisher of the connection that registered the will, or null if that connection was to
      *     an earlier leader
+     * @return the transaction with the message, in which the caller removes the will from its session
      */
-    void publish(MqttWill will, String owner, @Nullable MqttPublishHandler connection, long now) {
+    Transaction publish(MqttWill will, String owner, @Nullable MqttPublishHandler connection, long now) {
+        var tx = new TransactionImpl(server.getStorageManager());
         var message = will.publishedAt(now, server.getStorageManager().generateID());
         try {
             var topics =
                     connection == null ? engine.part(MqttEngine.class).topicsOf(owner, Map.of()) : connection.topics();
             topics.resolve(message);
             if (connection == null) {
-                route(message, owner);
+                retained.publish(message, tx, () -> route(message, owner, tx));
             } else {
                 Confirmation.NONE.mark(message);
-                connection.send(message, null);
+                retained.publish(message, tx, () -> connection.send(message, tx));
             }
-            if (!RejectedSends.isDeadLettered(message)) {
-                retained.update(message, null);
-            }
+            return tx;
         } catch (Exception e) {
+            tx.tryRollback();
             if (e instanceof ActiveMQAddressFullException) {
                 engine.drops().record(MessageEnd.ADDRESS_FULL, message.getAddressSimpleString(), null, message, null);
             }
@@ -64,10 +66,11 @@ record WillPublisher(
                     owner,
                     null,
                     () -> "discarding the will message to " + message.getAddress() + ": " + e.getMessage());
+            return new TransactionImpl(server.getStorageManager());
         }
     }
 
-    private void route(Message message, String owner) throws Exception {
+    private void route(Message message, String owner, Transaction tx) throws Exception {
         var address = CompositeAddress.extractAddressName(message.getAddressSimpleString());
         var queue = CompositeAddress.extractQueueName(message.getAddressSimpleString());
         if (InternalQueues.of(queue).isPresent() || address.toString().equals(MQTTUtil.MQTT_SESSION_STORE)) {
@@ -80,7 +83,7 @@ record WillPublisher(
         engine.part(PluginEngine.class).apply(owner, address, message);
         var known = server.getAddressInfo(address);
         message.setDurable(true).setRoutingType(known == null ? RoutingType.MULTICAST : known.getRoutingType());
-        var context = new RoutingContextImpl(null);
+        var context = new RoutingContextImpl(tx);
         if (security.owners().isRemote(address.toString())) {
             ForwardMode.MQTT.applyTo(message, owner);
             context.setRoutingType(RoutingType.MULTICAST);

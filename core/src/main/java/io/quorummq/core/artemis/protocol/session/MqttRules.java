@@ -3,8 +3,11 @@ package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import java.util.Optional;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /** The special cases of MQTT, whose queues {@link MqttEngine} manages. */
 record MqttRules(MqttEngine engine, RemotingConnection connection) implements ProtocolRules {
@@ -15,6 +18,20 @@ record MqttRules(MqttEngine engine, RemotingConnection connection) implements Pr
     @Override
     public Optional<SimpleString> queueToDelete(SimpleString name) {
         return engine.keepsQueue(connection.getClientID(), name) ? Optional.empty() : Optional.of(name);
+    }
+
+    /** The queue that is named after an anycast address serves all clients, even if a clean session creates it. */
+    @Override
+    public void beforeCreateQueue(QueueConfiguration queue, ResolvedName address) {
+        if (queue.getRoutingType() == RoutingType.ANYCAST) {
+            queue.setDurable(true);
+        }
+    }
+
+    /** Artemis requests a selector only for No Local, and does not escape the client id in it. */
+    @Override
+    public @Nullable SimpleString consumerSelector(SimpleString queue, @Nullable SimpleString requested) {
+        return requested == null ? null : engine.noLocalSelector(connection.getClientID(), queue);
     }
 
     /** The queue of a subscription is created separately, with a selector. */

@@ -14,6 +14,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /** The special cases of a protocol in a {@link TenantSession}. The defaults apply to a protocol without any, such as STOMP. */
 interface ProtocolRules {
@@ -86,6 +87,11 @@ interface ProtocolRules {
 
     /** Called first for a request to create a browser, which an exception ends. */
     default void beforeCreateBrowser() throws ActiveMQException, ReflectiveOperationException {}
+
+    /** Returns the selector of the consumer that is being created for a queue of this shard. */
+    default @Nullable SimpleString consumerSelector(SimpleString queue, @Nullable SimpleString requested) {
+        return requested;
+    }
 
     /** Returns the priority of the consumer that is being created. */
     default int consumerPriority(int requested) throws ReflectiveOperationException {

@@ -396,7 +396,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 return super.createConsumer(
                         id,
                         own,
-                        filter,
+                        protocol.consumerSelector(own, filter),
                         protocol.consumerPriority(priority),
                         browseOnly,
                         supportLargeMessage,

@@ -22,6 +22,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.QueueAttributes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -262,6 +263,20 @@ final class MqttDoubleColonTest {
                 () -> assertThat(mqtt.subscriber("far/outage::1").take()).isEqualTo("during"));
         var consumer = mqtt.subscriber("far-outage");
         assertThat(List.of(consumer.take(), consumer.take())).containsExactly("job", "gone");
+    }
+
+    @Test
+    void responseTopicDoesNotDependOnItsShard() throws Exception {
+        mqtt.engine.create("requests", QueueAttributes.DEFAULT);
+        var properties = new MqttProperties();
+        properties.add(new MqttProperties.StringProperty(MqttPropertyType.RESPONSE_TOPIC.value(), "far/reply::1"));
+        shards.network = (from, to, request, deliver) -> CompletableFuture.failedFuture(new IOException("lost"));
+
+        mqtt.connect().publish(message("requests", 1, "").properties(properties));
+
+        var request =
+                mqtt.engine.receiveFrom("requests", 1, Duration.ofSeconds(30)).get(0);
+        assertThat(request.metadata().replyTo().orElseThrow().address()).isEqualTo("far.reply:%3A1");
     }
 
     @Test

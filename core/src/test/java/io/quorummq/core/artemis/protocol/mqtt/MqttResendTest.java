@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import static io.netty.handler.codec.mqtt.MqttMessageType.PUBACK;
+import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_3_1_1;
+import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_5;
+import static io.quorummq.core.artemis.engine.RawMqttClient.body;
+import static io.quorummq.core.artemis.engine.RawMqttClient.message;
+import static io.quorummq.core.artemis.engine.RawMqttClient.persistent;
+import static io.quorummq.core.artemis.engine.RawMqttClient.property;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.quorummq.core.artemis.engine.MqttTestFixture;
+import io.quorummq.core.artemis.engine.TestEngine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that an MQTT client gets its unacknowledged messages again, with their original packet ids. */
+final class MqttResendTest {
+    private static MqttTestFixture mqtt;
+    private static Path home;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        home = directory;
+        mqtt = new MqttTestFixture(home, xml -> xml);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        mqtt.close();
+    }
+
+    @Test
+    void lateAcknowledgementAfterACrashRemovesItsOwnMessage(@TempDir Path crashed) throws Exception {
+        var connect = persistent(MQTT_3_1_1, "late");
+        var worker = mqtt.connect(connect);
+        worker.subscribe("late", 1);
+        var ids = new ArrayList<Integer>();
+        for (var body : List.of("a", "b", "c", "d")) {
+            mqtt.connect().publish("late", body);
+            ids.add(idOf(worker.receive()));
+        }
+        worker.send(PUBACK, ids.get(0));
+        await().until(() -> mqtt.engine.gate("late.late").getMessageCount() == 3);
+        TestEngine.copy(home, crashed);
+
+        try (var next = new MqttTestFixture(crashed, xml -> xml)) {
+            worker = next.connect(connect);
+            for (var id : ids.subList(1, 4)) {
+                var again = worker.receive();
+                assertThat(idOf(again)).isEqualTo(id);
+                assertThat(again.fixedHeader().isDup()).isTrue();
+            }
+            worker.send(PUBACK, ids.get(1));
+            worker.disconnect();
+
+            assertThat(next.connect(connect).takeAll("late")).containsExactly("c", "d");
+        }
+    }
+
+    @Test
+    void nextLeaderKeepsTheIdsOfABacklogAndReusesNone() throws Exception {
+        var connect = persistent(MQTT_5, "backlog");
+        var worker = mqtt.connect(connect);
+        worker.subscribe("backlog", 1);
+        worker.disconnect();
+        var publisher = mqtt.connect();
+        for (var i = 0; i < 20; i++) {
+            publisher.publish("backlog", "" + i);
+        }
+        worker = mqtt.connect(connect);
+        var ids = new ArrayList<Integer>();
+        while (ids.size() < 20) {
+            ids.add(idOf(worker.receive()));
+        }
+        for (var id : ids.subList(1, 20)) {
+            worker.send(PUBACK, id);
+        }
+        worker.disconnect();
+
+        mqtt.engine.compact();
+        mqtt.engine.restart();
+        worker = mqtt.connect(connect);
+        worker.publish("backlog", "new");
+
+        assertThat(idOf(worker.receive())).isEqualTo(ids.get(0));
+        assertThat(idOf(worker.receive())).isNotIn(ids);
+    }
+
+    @Test
+    void messageKeepsItsIdAndQosThroughConnectionsThatDoNotGetIt() throws Exception {
+        var connect = persistent(MQTT_5, "narrow");
+        var worker = mqtt.connect(connect);
+        worker.subscribe("narrow", 1);
+        worker.publish("narrow", "first");
+        worker.publish("narrow", "second");
+        var ids = List.of(idOf(worker.receive()), idOf(worker.receive()));
+        worker.subscribe("narrow", 0);
+        var oneAtATime = property(MqttPropertyType.RECEIVE_MAXIMUM, 1);
+        oneAtATime.add(new MqttProperties.IntegerProperty(MqttPropertyType.SESSION_EXPIRY_INTERVAL.value(), 3600));
+
+        for (var attempt = 0; attempt < 12; attempt++) {
+            assertThat(body(mqtt.connect(persistent(MQTT_5, "narrow").properties(oneAtATime))
+                            .receive()))
+                    .isEqualTo("first");
+        }
+
+        worker = mqtt.connect(connect);
+        assertThat(List.of(idOf(worker.receive()), idOf(worker.receive()))).isEqualTo(ids);
+    }
+
+    private static int idOf(MqttPublishMessage message) {
+        return message.variableHeader().packetId();
+    }
+}

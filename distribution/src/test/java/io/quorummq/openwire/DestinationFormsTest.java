@@ -160,7 +160,9 @@ final class DestinationFormsTest {
             STOMP   | /queue/N::Nq                 | AMQP=q:N::Nq
             AMQP    | q:N::Nq                      | STOMP=/queue/N::Nq
             CLASSIC | q:N::Nq                      | CORE=q:N::Nq
-            CORE    | t:N                          | STOMP=/topic/N::Na AMQP=t:N
+            AMQP    | t:N                          | AMQP=t:N::Na
+            AMQP    | t:N                          | CORE=t:N::Na
+            CORE    | t:N                          | STOMP=/topic/N::Na AMQP=t:N::Nb CORE=t:N::Nc CLASSIC=t:N::Nd
             STOMP   | /topic/VirtualTopic.N        | CLASSIC=q:Consumer.A.VirtualTopic.N STOMP=/topic/VirtualTopic.N::Nb
             """)
     void isServed(Client sender, String destination, String consumers) throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class RemoteOpenWireIT {
     static final List<Class<?>> CLIENT_TESTS = List.of(
             CompositeConsumerTest.class,
+            DestinationFormsTest.class,
             DuplicateDetectionTest.class,
             MultiProtocolTopicTest.class,
             OlderOpenWireClientTest.class,

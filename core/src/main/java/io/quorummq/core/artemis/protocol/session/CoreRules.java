@@ -15,6 +15,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** The special cases of the core protocol, whose clients query and create their destinations themselves. */
 record CoreRules(ActiveMQServer server, TenantSession session) implements ProtocolRules {
@@ -36,6 +37,11 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         var missing = others.isPresent()
                 ? others.get().sends().findMissing(session.names().queue(address))
                 : Optional.<SendTarget>empty();
+        if (missing.isEmpty() && others.isPresent() && CompositeAddress.isFullyQualified(address)) {
+            // A subscriber creates its named queue only if that is not listed.
+            return Optional.of(RemoteQueries.withoutQueue(server, address, true))
+                    .filter(BindingQueryResult::isAutoCreateQueues);
+        }
         return missing.map(target -> RemoteQueries.withoutQueue(server, address, target.hasAddress()));
     }
 
@@ -45,12 +51,15 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         if (queue.isAutoCreated()
                 && !queue.isTemporary()
                 && session.shardRules().isForwarded(address)) {
+            var missing = Optional.<SendTarget>empty();
             if (address instanceof Remote remote) {
                 remote.owners().tryAutoCreate(session.queueRules().forOwner(queue));
+                missing = remote.owners().sends().findMissing(address.name());
             }
             // A JMS client goes on after this error. If the queue is still missing, its first message or consumer
             // creates it.
-            throw new ActiveMQQueueExistsException("address " + address.name() + " is on another shard");
+            throw new ActiveMQQueueExistsException(
+                    missing.map(SendTarget::reason).orElse("address " + address.name() + " is on another shard"));
         }
     }
 

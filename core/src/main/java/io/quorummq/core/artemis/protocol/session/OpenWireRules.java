@@ -40,12 +40,8 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
         }
     }
 
-    /** Only this request has the routing type and the filter with which a consumer's queue is to be created. */
     @Override
     public void onRemoteAutoCreate(QueueConfiguration queue) throws Exception {
-        if (queue.isFqqn()) {
-            names.remote().ifPresent(others -> others.expectConsumerOf(queue));
-        }
         rejectNamesakeOfVirtualTopicQueue(queue);
         var others = names.remote()
                 .filter(any ->

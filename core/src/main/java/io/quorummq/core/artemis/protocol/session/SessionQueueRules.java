@@ -223,6 +223,12 @@ record SessionQueueRules(
         if (shardRules.isRemoteTemporary(address.name(), queue.isTemporary())
                 || (!queue.isTemporary() && (address instanceof Remote || shardRules.isForwarded(address)))) {
             // A producer needs nothing on this shard, and the owner creates a consumer's queue.
+            if (queue.isFqqn()) {
+                // Only this request has the routing type and the filter with which that is to be created.
+                var wanted =
+                        QueueConfiguration.of(queue).setAddress(address.name()).setName(names.queue(queue.getName()));
+                names.remote().ifPresent(others -> others.expectConsumerOf(wanted));
+            }
             shardRules.protocol().onRemoteAutoCreate(queue);
             return AutoCreateResult.EXISTED;
         }

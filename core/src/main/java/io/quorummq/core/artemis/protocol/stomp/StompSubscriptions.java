@@ -137,12 +137,24 @@ public final class StompSubscriptions {
         }
         var start = isTopic && !CompositeAddress.isFullyQualified(address)
                 ? subscribeToTopic(request, id, address)
-                : artemis.onSubscribe(request);
+                : open(request);
         var prefix = session.getPrefix(destination);
         if (prefix != null) {
             StompMessageFrameFactory.setPrefix(session.locateConsumer(find(id).getKey()), prefix.toString());
         }
         return start;
+    }
+
+    /** Lets Artemis create the consumer, and adds the reason to its error. */
+    private StompPostReceiptFunction open(StompFrame request) throws Exception {
+        try {
+            return artemis.onSubscribe(request);
+        } catch (ActiveMQStompException e) {
+            var reason = e.getCause() instanceof ActiveMQException cause ? cause.getMessage() : null;
+            throw reason == null || reason.equals(e.getMessage())
+                    ? e
+                    : new ActiveMQStompException(connection, e.getMessage() + ": " + reason);
+        }
     }
 
     /** Artemis parses the selector before the session sees it. */
@@ -189,7 +201,7 @@ public final class StompSubscriptions {
                         CompositeAddress.toFullyQualified(topic, queue).toString());
         StompPostReceiptFunction start;
         try {
-            start = artemis.onSubscribe(request);
+            start = open(request);
         } catch (Exception e) {
             if (isNew) {
                 session.deleteQueue(queue, false);

@@ -41,7 +41,14 @@ final class SharedOpenWireNode implements BeforeAllCallback {
     private static TestNode start() {
         try {
             var directory = Files.createTempDirectory(Path.of("target"), "openwire");
-            return new TestNode(directory, xml -> TestNode.withOpenWire(xml).replace(",OPENWIRE;", ",OPENWIRE,STOMP;"));
+            return new TestNode(
+                    directory,
+                    xml -> TestNode.withOpenWire(xml)
+                            .replace(",OPENWIRE;", ",OPENWIRE,STOMP;")
+                            .replace(
+                                    "</broker-plugins>",
+                                    "<broker-plugin class-name='" + QueueDeletingPlugin.class.getName()
+                                            + "'/></broker-plugins>"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -165,6 +165,13 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
         }
     }
 
+    @Override
+    public void onConsumerWithoutQueue(ActiveMQException error) throws ReflectiveOperationException {
+        if (!(connection instanceof DelegatedLogin) && isNamed(lastCommand(), "ConsumerInfo")) {
+            onWrongShard(error); // A restored consumer would not learn of this either.
+        }
+    }
+
     /** Artemis ignores the option {@code consumer.exclusive}, which has no effect on a topic. */
     @Override
     public int consumerPriority(int requested) throws ReflectiveOperationException {

@@ -109,6 +109,9 @@ interface ProtocolRules {
     /** Called before a request fails because it needs a shard that the session cannot reach. */
     default void onWrongShard(ActiveMQException error) throws ReflectiveOperationException {}
 
+    /** Called before the request for a consumer fails because its queue is missing. */
+    default void onConsumerWithoutQueue(ActiveMQException error) throws ReflectiveOperationException {}
+
     default boolean hasTemporaryQueues() {
         return true;
     }

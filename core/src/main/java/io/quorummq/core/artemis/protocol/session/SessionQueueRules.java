@@ -208,6 +208,7 @@ record SessionQueueRules(
         } finally {
             if (result == AutoCreateResult.NOT_FOUND) {
                 shardRules.protocol().onAutoCreateFailure();
+                shardRules.protocol().onConsumerWithoutQueue(ActiveMQMessageBundle.BUNDLE.noSuchQueue(queue.getName()));
             }
         }
     }

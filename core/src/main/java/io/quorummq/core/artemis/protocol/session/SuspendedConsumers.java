@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.ActiveMQQueueMaxConsumerLimitReached;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.client.impl.ClientConsumerImpl;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * application would wait forever for messages.
  *
  * <p>It works behind Artemis' packet handler, which therefore confirms exactly the packets that the client has sent, and on
- * that handler's executor, so that a deletion takes effect between two requests. It does nothing for other protocols.
+ * that handler's executor, so that a deletion takes effect between two requests. Other protocols suspend nothing.
  */
 public final class SuspendedConsumers {
     private static final Logger LOG = LoggerFactory.getLogger(SuspendedConsumers.class);
@@ -109,7 +110,7 @@ public final class SuspendedConsumers {
     @Nullable
     ServerConsumer create(long id, SimpleString name, Opener opener) throws Exception {
         if (client == null) {
-            return opener.open(false);
+            return openForOtherProtocol(opener);
         }
         var isRestored = restored.remove(id);
         var queue = session.names().queue(CompositeAddress.extractQueueName(session.removePrefix(name)));
@@ -128,6 +129,15 @@ public final class SuspendedConsumers {
                     .watch(session, client().channel, client().executor, queue, () -> isSuspended(consumer));
         }
         return consumer.current;
+    }
+
+    private ServerConsumer openForOtherProtocol(Opener opener) throws Exception {
+        try {
+            return opener.open(false);
+        } catch (ActiveMQNonExistentQueueException missing) {
+            session.shardRules().protocol().onConsumerWithoutQueue(missing);
+            throw missing;
+        }
     }
 
     /**

@@ -254,6 +254,12 @@ public final class VisibilityTable<R> {
                 && (entry.message != null || entry.isClaimed || (entry.lease != null && entry.lease.hidesAt(now)));
     }
 
+    /** Returns whether the message is hidden because a receiver owns it. */
+    public synchronized boolean isLeased(long messageId) {
+        var entry = entries.get(messageId);
+        return entry != null && entry.isHidden && entry.isOwned;
+    }
+
     /** Returns the current or expired lease of a message. */
     public synchronized Optional<Lease> lease(long messageId) {
         var entry = entries.get(messageId);

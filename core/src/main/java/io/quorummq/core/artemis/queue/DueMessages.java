@@ -142,6 +142,7 @@ public final class DueMessages {
             // from the head.
             returned.sort(Comparator.comparingLong(MessageReference::getSequence));
             queue.addSorted(returned, true);
+            UnusedQueuePurge.afterLeases(queue);
         }
     }
 

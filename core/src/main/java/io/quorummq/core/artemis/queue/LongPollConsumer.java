@@ -149,6 +149,7 @@ public final class LongPollConsumer implements Consumer {
 
     private void attach() throws Exception {
         if (!attached) {
+            UnusedQueuePurge.install(queue);
             queue.addConsumer(this);
             attached = true;
             groupOrder.setReceiving(true);

@@ -9,11 +9,13 @@ import io.quorummq.core.artemis.engine.ProtocolTestClients;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.engine.TestQueueAttributes;
+import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,7 @@ public class QueueKindsTest {
               <address name="late"><anycast><queue name="late" ring-size="2"/></anycast></address>
               <address name="prices"><anycast><queue name="prices" last-value-key="symbol"/></anycast></address>
               <address name="kept"><anycast><queue name="kept" non-destructive="true"/></anycast></address>
+              <address name="live"><anycast><queue name="live" purge-on-no-consumers="true"/></anycast></address>
               <address name="alone"><anycast><queue name="alone" exclusive="true"/></anycast></address>
               <address name="red"><anycast><queue name="red"><filter string="colour='red'"/></queue></anycast></address>
             """;
@@ -88,6 +91,28 @@ public class QueueKindsTest {
 
         assertThat(engine.take("late", 2)).containsExactly("b", "delayed");
         assertThat(engine.gate("late").getMessageCount()).isZero();
+    }
+
+    @Test
+    void purgingQueueKeepsAMessageOnlyWhileItIsLeased() throws Exception {
+        var live = engine.gate("live");
+        var wait = Duration.ofSeconds(30);
+        var receive = live.receiver().receive(2, wait, Duration.ofHours(1));
+        var batch = Stream.of("first", "second", "third")
+                .map(body -> new NewMessage(body, Duration.ZERO))
+                .toList();
+        TestEngine.now(engine.broker().send(engine.find("live"), batch));
+        var received = receive.get();
+        await().atMost(wait).until(() -> live.getConsumerCount() == 0 && live.activeCount() == 0);
+
+        assertThatThrownBy(() -> engine.sendTo("live", "late", Duration.ZERO))
+                .hasMessageContaining("purge-on-no-consumers");
+        received.forEach(delivery -> engine.delete("live", delivery));
+
+        var brief = live.receiver().receive(1, wait, Duration.ofMillis(100));
+        engine.sendTo("live", "abandoned", Duration.ZERO);
+        assertThat(brief.get()).hasSize(1);
+        await().atMost(wait).until(() -> live.getMessageCount() == 0);
     }
 
     @Test

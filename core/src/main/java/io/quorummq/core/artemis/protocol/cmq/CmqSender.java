@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.cmq;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
@@ -145,14 +146,25 @@ final class CmqSender {
     private void route(GateQueue queue, Message message, @Nullable Transaction tx) throws Exception {
         if (MessageRouter.of(server).routeTo(queue, message, Origin.HTTP, new RoutingContextImpl(tx))
                 instanceof NotStored failure) {
-            var filter = queue.getFilter();
-            throw failure.reason() != MessageEnd.FILTERED || filter == null
-                    ? CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName())
-                    : CmqError.PARAMETERS_ERROR.because(
-                            "queueName",
-                            queue.getName(),
-                            "a queue whose filter matches the message; this queue's filter is "
-                                    + filter.getFilterString());
+            throw rejection(queue, failure.reason());
         }
+    }
+
+    private static CmqException rejection(GateQueue queue, MessageEnd reason) {
+        var filter = queue.getFilter();
+        var allowed = switch (reason) {
+            case FILTERED ->
+                filter == null
+                        ? null
+                        : "a queue whose filter matches the message; this queue's filter is "
+                                + filter.getFilterString();
+            case NO_CONSUMER ->
+                "a queue that takes messages now; this queue has purge-on-no-consumers, and no consumer or"
+                        + " waiting receive";
+            default -> null;
+        };
+        return allowed == null
+                ? CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName())
+                : CmqError.PARAMETERS_ERROR.because("queueName", queue.getName(), allowed);
     }
 }

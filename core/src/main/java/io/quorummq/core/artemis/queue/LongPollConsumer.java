@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.message.convert.PagedPull;
 import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.message.Delivery;
@@ -110,10 +111,27 @@ public final class LongPollConsumer implements Consumer {
             }
         }
         if (queue.activeCount() > queue.groups().heldBackCount() && !queue.isPaused()) {
-            endAfter(request, PAGE_READ_WAIT);
+            request.scheduleTimeout(PAGE_READ_WAIT, server.getScheduledPool(), () -> endAfterPageReads(request));
+        } else {
+            endAfterPageReads(request);
+        }
+    }
+
+    /** Waits for the reads themselves, which can take longer than any fixed time. */
+    private void endAfterPageReads(PendingReceive<?> request) {
+        if (PagedPull.appliesTo(queue)) {
+            readPages(request, new PagedPull(queue, false));
         } else {
             end(request);
         }
+    }
+
+    private void readPages(PendingReceive<?> request, PagedPull pull) {
+        pull.runRound(() -> {
+            if (request.isCompleted() || !pull.retryIfMore(() -> readPages(request, pull))) {
+                end(request);
+            }
+        });
     }
 
     private void end(PendingReceive<?> request) {

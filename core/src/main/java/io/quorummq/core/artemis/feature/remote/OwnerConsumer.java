@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.convert.PagedPull;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
@@ -183,26 +184,27 @@ final class OwnerConsumer {
     /** Runs delivery rounds until one finds no credit or no message. Paged messages are read first, on the queue's executor. */
     CompletableFuture<Void> flush() {
         var flushed = new CompletableFuture<Void>();
-        flush(flushed, FLUSH_ROUNDS_MAX);
+        flush(flushed, new PagedPull(real.getQueue(), true), FLUSH_ROUNDS_MAX);
         return flushed;
     }
 
-    private void flush(CompletableFuture<Void> flushed, int roundsLeft) {
-        var queue = real.getQueue();
+    private void flush(CompletableFuture<Void> flushed, PagedPull pull, int roundsLeft) {
         wasOffered = false;
-        queue.forceDelivery();
         if (real.isBrowseOnly() && !real.isClosed()) {
             real.promptDelivery();
         }
-        Runnable endRound = () -> DeliveryPermit.of(real).afterHeldDeliveries(() -> {
-            ReadyListener nextRound = () -> flush(flushed, roundsLeft - 1);
-            if (!wasOffered || !hasCredit() || roundsLeft == 0) {
+        pull.runRound(() -> DeliveryPermit.of(real).afterHeldDeliveries(() -> {
+            ReadyListener nextRound = () -> flush(flushed, pull, roundsLeft - 1);
+            if (!hasCredit() || roundsLeft == 0) {
                 flushed.complete(null);
-            } else if (link.isWritable(nextRound)) {
-                nextRound.readyForWriting();
+            } else if (wasOffered) {
+                if (link.isWritable(nextRound)) {
+                    nextRound.readyForWriting();
+                }
+            } else if (real.isBrowseOnly() || !pull.retryIfMore(nextRound::readyForWriting)) {
+                flushed.complete(null);
             }
-        });
-        queue.getExecutor().execute(() -> queue.getExecutor().execute(endRound));
+        }));
     }
 
     /** Removes a delivery from the consumer. The result is empty if it was settled, or Artemis has closed the consumer. */

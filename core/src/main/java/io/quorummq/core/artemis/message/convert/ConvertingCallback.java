@@ -65,23 +65,11 @@ public final class ConvertingCallback implements SessionCallback {
         }
         var stored = ref.getMessage();
         if (deliveryCount == 0 && !consumer.isBrowseOnly() && BrowserEndMarkers.isMarker(stored)) {
-            deliverMarker(ref, consumer);
+            Runnable delivery = () -> deliver(ref, stored, consumer, 0);
+            new EmptyQueueMarker(stored, consumer, session, conversions.transport(), delivery).deliverWhenEmpty();
             return 0;
         }
         return deliver(ref, stored, consumer, attempts.shownCount(ref, consumer, deliveryCount));
-    }
-
-    /** Tells a client that its queue is empty, once the messages that were held back have been offered again. */
-    private void deliverMarker(MessageReference marker, ServerConsumer consumer) {
-        Runnable retry = () -> {
-            consumer.promptDelivery();
-            consumer.getQueue().getExecutor().execute(() -> deliverMarker(marker, consumer));
-        };
-        DeliveryPermit.of(consumer).afterHeldDeliveries(() -> {
-            if (!consumer.isClosed() && !DeliveryMemory.retryIfDenied(consumer, conversions.transport(), retry)) {
-                deliver(marker, marker.getMessage(), consumer, 0);
-            }
-        });
     }
 
     private int deliver(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {

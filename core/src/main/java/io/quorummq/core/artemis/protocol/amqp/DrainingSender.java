@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.ConvertedMessageReference;
 import io.quorummq.core.artemis.message.convert.DeliveryMemory;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
+import io.quorummq.core.artemis.message.convert.PagedPull;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.RedeliveredReference;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -57,6 +58,7 @@ final class DrainingSender extends ProtonServerSenderContext {
     private final QpidJmsOutcomes qpid;
     private boolean isAnswerAwaited;
     private boolean isDraining;
+    private @Nullable PagedPull pull;
     private int creditBefore;
     private int fruitlessRounds;
     private volatile boolean isMoreLikely;
@@ -244,6 +246,9 @@ final class DrainingSender extends ProtonServerSenderContext {
         if (drain && !isDraining) {
             isDraining = true;
             fruitlessRounds = 0;
+            pull = getBrokerConsumer() instanceof RemoteConsumer
+                    ? null
+                    : new PagedPull(getBrokerConsumer().getQueue(), true);
             deliver();
         } else if (drain) {
             // The client has used up the credit of its last drain, and the round in progress knows nothing of this one.
@@ -253,20 +258,17 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     /** Runs one delivery round. Paged messages are read first, on the delivery thread. */
     private void deliver() {
-        var queue = getBrokerConsumer().getQueue();
         isMoreLikely = false;
         creditBefore = sender.getCredit();
-        if (getBrokerConsumer() instanceof RemoteConsumer remote) {
-            remote.forceDelivery(0, () -> connection.runNow(this::afterRound));
+        if (pull == null) {
+            ((RemoteConsumer) getBrokerConsumer()).forceDelivery(0, () -> connection.runNow(this::afterRound));
             return;
         }
-        queue.forceDelivery();
         if (getBrokerConsumer().isBrowseOnly()) {
             getBrokerConsumer().promptDelivery(); // A browser iterates over the queue on its own.
         }
         var permit = DeliveryPermit.of(getBrokerConsumer());
-        Runnable endRound = () -> permit.afterHeldDeliveries(() -> connection.runNow(this::afterRound));
-        queue.getExecutor().execute(() -> queue.getExecutor().execute(endRound));
+        pull.runRound(() -> permit.afterHeldDeliveries(() -> connection.runNow(this::afterRound)));
     }
 
     private void afterRound() {
@@ -286,10 +288,14 @@ final class DrainingSender extends ProtonServerSenderContext {
             fruitlessRounds = sender.getCredit() == creditBefore ? fruitlessRounds + 1 : 0;
             if (isMoreLikely && sender.getCredit() > 0 && fruitlessRounds < FRUITLESS_ROUNDS_MAX) {
                 deliver();
-            } else {
+            } else if (!awaitsPages(retry)) {
                 drained();
             }
         }
+    }
+
+    private boolean awaitsPages(Runnable retry) {
+        return pull != null && sender.getCredit() > 0 && !getBrokerConsumer().isBrowseOnly() && pull.retryIfMore(retry);
     }
 
     private void drained() {

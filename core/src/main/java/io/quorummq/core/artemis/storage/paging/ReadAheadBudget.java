@@ -132,6 +132,14 @@ final class ReadAheadBudget {
         }
     }
 
+    void after(Duration pause, Runnable task) {
+        try {
+            BackgroundTasks.after(timer.get(), pause, task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Not continuing a pull, because the engine is stopping", e);
+        }
+    }
+
     private synchronized List<ReadAheadWindow> takePostponed() {
         var taken = List.copyOf(postponed);
         postponed.clear();

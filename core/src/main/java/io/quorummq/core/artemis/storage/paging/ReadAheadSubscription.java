@@ -1,19 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.paging;
 
+import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.message.convert.PagedPull;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
+import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a queue an iterator that finds no further message while the queue's {@link ReadAheadWindow} is full. Artemis reads ahead
  * through {@code tryNext}; operations that go through the whole queue, such as deleting it, use {@code hasNext} and are not limited.
  */
-final class ReadAheadSubscription extends ForwardingPageSubscription {
+final class ReadAheadSubscription extends ForwardingPageSubscription implements PagedPull.Reader {
     private final PageSubscription pages;
     private final ReadAheadBudget budget;
     private @Nullable ReadAheadWindow window;
+
+    // Written on the executor of the paging store, through which each round of a pull passes.
+    private long reads;
+    private long denials;
 
     ReadAheadSubscription(PageSubscription pages, ReadAheadBudget budget) {
         super(pages);
@@ -38,6 +47,26 @@ final class ReadAheadSubscription extends ForwardingPageSubscription {
     }
 
     @Override
+    public long reads() {
+        return reads;
+    }
+
+    @Override
+    public long denials() {
+        return denials;
+    }
+
+    @Override
+    public boolean isLocked() {
+        return ((ReentrantLock) ArtemisFields.QUEUE_DEPAGE_LOCK.get((QueueImpl) pages.getQueue())).isLocked();
+    }
+
+    @Override
+    public void after(Duration pause, Runnable task) {
+        budget.after(pause, () -> pages.getQueue().getExecutor().execute(task));
+    }
+
+    @Override
     public void destroy() throws Exception {
         if (window != null) {
             budget.close(window);
@@ -56,7 +85,15 @@ final class ReadAheadSubscription extends ForwardingPageSubscription {
 
         @Override
         public NextResult tryNext() {
-            return !pages.isStorePaging() || budget.mayRead(limit) ? all.tryNext() : NextResult.noElements;
+            if (pages.isStorePaging() && !budget.mayRead(limit)) {
+                denials++;
+                return NextResult.noElements;
+            }
+            var result = all.tryNext();
+            if (result != NextResult.noElements) {
+                reads++;
+            }
+            return result;
         }
 
         @Override

@@ -2,9 +2,9 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
+import io.quorummq.core.artemis.message.selector.SelectorEquivalence;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.List;
-import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -87,7 +87,7 @@ record OwnerRequests(RemoteContext context, OwnerSession client) {
         if (!(mayExist
                 && found.isExists()
                 && found.getAddress().equals(queue.getAddress())
-                && Objects.equals(found.getFilterString(), queue.getFilterString()))) {
+                && SelectorEquivalence.areSame(found.getFilterString(), queue.getFilterString()))) {
             if (queue.isTemporary()
                     && queue.getRoutingType() == RoutingType.MULTICAST
                     && !TenantResolver.isGeneratedName(queue.getAddress().toString())) {

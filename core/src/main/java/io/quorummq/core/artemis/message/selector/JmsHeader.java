@@ -61,11 +61,6 @@ final class JmsHeader extends PropertyExpression {
         if (getName().equals(DURABLE)) {
             return isPersistent(message) ? "DURABLE" : "NON_DURABLE";
         }
-        // A client that does not use JMS can send a property of this name.
-        var property = super.evaluate(message);
-        if (property != null) {
-            return property;
-        }
         if (getName().equals(JMS_DELIVERY_MODE)) {
             return isPersistent(message) ? "PERSISTENT" : "NON_PERSISTENT";
         }

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
@@ -27,9 +26,7 @@ import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransa
 import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Modified;
 import org.apache.qpid.proton.amqp.messaging.Rejected;
-import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.transaction.TransactionalState;
-import org.apache.qpid.proton.amqp.transport.AmqpError;
 import org.apache.qpid.proton.amqp.transport.DeliveryState;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.Delivery;
@@ -50,8 +47,6 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(25);
 
-    private final InputStalls stalls;
-    private long openedNanos = System.nanoTime();
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final @Nullable SuspendingController suspending;
     private final SettledAckBatcher acks;
@@ -78,7 +73,6 @@ final class DrainingSender extends ProtonServerSenderContext {
             Sender sender,
             AMQPSessionContext session,
             BiConsumer<ServerConsumer, MessageReference> refusals,
-            InputStalls stalls,
             @Nullable SuspendingController controller) {
         super(
                 connection,
@@ -86,7 +80,6 @@ final class DrainingSender extends ProtonServerSenderContext {
                 session,
                 session.getSessionSPI(),
                 controller == null ? new PacingController(session, sender) : controller);
-        this.stalls = stalls;
         this.suspending = controller;
         this.refusals = refusals;
         this.acks = new SettledAckBatcher(connection, session.getSessionSPI());
@@ -121,7 +114,8 @@ final class DrainingSender extends ProtonServerSenderContext {
     }
 
     @Override
-    public void onMessage(Delivery delivery) throws ActiveMQAMQPException {
+    public void onMessage(Delivery updated) throws ActiveMQAMQPException {
+        var delivery = DefaultOutcome.applyIfSettled(updated);
         var state = delivery.getRemoteState();
         if (!isClosed() && delivery.getContext() instanceof MessageReference shown) {
             qpid.inspect(delivery, shown);
@@ -176,42 +170,17 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     @Override
     public void close(boolean isByClient) throws ActiveMQAMQPException {
-        acks.commit();
-        var wasOpen = !isClosed();
-        var endsSource = isByClient && !isAbandonedSubscription();
-        if (wasOpen && isByClient && !endsSource && !QpidJmsOutcomes.isQpidJms(sender) && !consumesPlainQueue()) {
-            sender.setCondition(new ErrorCondition(
-                    AmqpError.PRECONDITION_FAILED,
-                    "the subscription was kept, because the broker was so slow that the client may have timed out;"
-                            + " to unsubscribe, wait " + InputStalls.STALL_MIN.toSeconds()
-                            + " s, then open and close the link again"));
+        var endsSource = isByClient && !isClosed() && LinkSubscription.endsWithLink(sender);
+        if (endsSource && !LinkSubscription.hasFailed(sender)) {
+            for (var delivery : DefaultOutcome.applyToUnsettled(sender)) {
+                onMessage(delivery);
+            }
         }
+        acks.commit();
         super.close(endsSource);
-        if (wasOpen && endsSource && suspending != null) {
+        if (endsSource && suspending != null) {
             suspending.deleteQueue();
         }
-    }
-
-    private boolean consumesPlainQueue() {
-        var consumer = getBrokerConsumer();
-        return consumer != null && consumer.getQueue().getRoutingType() == RoutingType.ANYCAST;
-    }
-
-    @Override
-    public void start() throws ActiveMQAMQPException {
-        super.start();
-        openedNanos = System.nanoTime();
-    }
-
-    /**
-     * Closing the link of a durable subscription deletes it, but libraries also close a link whose opening has timed out.
-     * Qpid JMS does so only then, because it unsubscribes with a link that has no source. For other clients, the sign is
-     * a link that is opened and closed right after a stall.
-     */
-    private boolean isAbandonedSubscription() {
-        return (stalls.mayHaveDelayed(openedNanos) || QpidJmsOutcomes.isQpidJms(sender))
-                && sender.getRemoteSource() instanceof Source source
-                && LinkSelectorRewriter.isSubscription(source);
     }
 
     @Override

@@ -14,7 +14,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ParameterisedAddress;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
@@ -38,7 +37,6 @@ final class DrainingSenderInstaller implements EventHandler {
     private final RemotingConnection client;
     private final RemoteEngine remote;
     private final BlockingSteps steps;
-    private final InputStalls stalls = new InputStalls();
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
 
@@ -52,9 +50,6 @@ final class DrainingSenderInstaller implements EventHandler {
         this.remote = remote;
         this.connection = client.getAmqpConnection();
         this.refusals = refusals;
-        if (client.getTransportConnection() instanceof NettyConnection netty) {
-            netty.getChannel().pipeline().addFirst(stalls);
-        }
     }
 
     /** Attaches a link initializer, which Artemis runs instead of opening the link itself. */
@@ -75,7 +70,7 @@ final class DrainingSenderInstaller implements EventHandler {
     private Runnable inTwoSteps(Sender sender, RemoteNames others) throws Exception {
         var session = connection.getSessionExtension(sender.getSession());
         var controller = new SuspendingController(session, sender, steps, others);
-        var link = new DrainingSender(connection, sender, session, refusals, stalls, controller);
+        var link = new DrainingSender(connection, sender, session, refusals, controller);
         RunnableEx prepare = () -> {
             sender.setSource(sender.getRemoteSource());
             sender.setTarget(sender.getRemoteTarget());
@@ -111,8 +106,7 @@ final class DrainingSenderInstaller implements EventHandler {
                 return;
             }
             LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI(), Optional.empty());
-            opened.addSender(
-                    sender, (session, link) -> new DrainingSender(connection, link, session, refusals, stalls, null));
+            opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals, null));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -10,7 +10,6 @@ import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
 import org.apache.qpid.proton.amqp.DescribedType;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.messaging.Source;
-import org.apache.qpid.proton.amqp.messaging.TerminusDurability;
 import org.apache.qpid.proton.engine.Link;
 
 /**
@@ -32,18 +31,10 @@ final class LinkSelectorRewriter implements EventHandler {
             filters.put(
                     filter.getKey(),
                     new AmqpJmsSelectorFilter(
-                            isSubscription(source)
+                            LinkSubscription.isDurable(source)
                                     ? SelectorRewriter.quoted(selector)
                                     : SelectorRewriter.ofAmqpConsumer(selector)));
             source.setFilter(filters);
         }
-    }
-
-    /**
-     * Returns whether the source is a durable subscription. Artemis recreates a durable subscription if its selector
-     * differs from the stored one.
-     */
-    static boolean isSubscription(Source source) {
-        return source.getDurable() != null && source.getDurable() != TerminusDurability.NONE;
     }
 }

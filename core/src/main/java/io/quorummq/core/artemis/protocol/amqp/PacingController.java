@@ -17,17 +17,30 @@ import org.apache.qpid.proton.engine.Sender;
 
 /** Gives each large message of a {@link DrainingSender} a writer that works with a {@link PacedConnection}. */
 class PacingController extends DefaultSenderController {
+    private final LinkSubscription subscription;
+
     PacingController(AMQPSessionContext session, Sender sender) {
         super(session, sender, session.getAMQPConnectionContext().getRemoteContainer());
+        this.subscription = new LinkSubscription(session, sender);
     }
 
     /** Rejects only the link if its queue has been deleted since it was found. Artemis would close the connection. */
     @Override
     public Consumer init(ProtonServerSenderContext link) throws Exception {
         try {
-            return super.init(link);
+            return subscription.run(() -> super.init(link));
         } catch (ActiveMQNonExistentQueueException | ActiveMQAddressDoesNotExistException deleted) {
             throw new ActiveMQAMQPNotFoundException(deleted.getMessage());
+        }
+    }
+
+    @Override
+    public void close(boolean endsSource) throws Exception {
+        if (endsSource) {
+            subscription.run(() -> {
+                super.close(true);
+                return true;
+            });
         }
     }
 

@@ -80,11 +80,7 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
 
     private Upload beginUpload(AMQPLargeMessage message) {
         if (session == null) {
-            // Artemis has no accessor for the session of a link, but both have the same operation context.
-            var client = connection.getConnectionCallback().getProtonConnectionDelegate();
-            session = protonSession.getServer().getSessions(client.getID().toString()).stream()
-                    .filter(candidate -> candidate.getSessionContext() == sessionSPI.getSessionContext())
-                    .findAny()
+            session = LinkSubscription.serverSession(protonSession)
                     .orElseThrow(() -> new IllegalStateException("the session of the link has closed"));
         }
         return policy.uploads().begin(session, message, () -> destinationOf(message));

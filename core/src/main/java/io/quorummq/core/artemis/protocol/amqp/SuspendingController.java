@@ -63,7 +63,7 @@ final class SuspendingController extends PacingController {
         RunnableEx deletion = () -> {
             others.forgetLastQuery();
             super.close(true);
-            if (sender.getSource() instanceof Source source && LinkSelectorRewriter.isSubscription(source)) {
+            if (sender.getSource() instanceof Source source && LinkSubscription.isDurable(source)) {
                 others.requireCompleteQuery();
             }
         };

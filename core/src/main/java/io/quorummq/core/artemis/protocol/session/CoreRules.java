@@ -29,6 +29,7 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
      * missing destination now, because it does not wait for the response to a non-persistent send. */
     @Override
     public Optional<BindingQueryResult> substituteBindings(SimpleString address) throws Exception {
+        session.subscriptions().onBindingQuery(address);
         if (session.shardRules().isRemoteTemporary(address)) {
             return Optional.of(RemoteQueries.bindings(address));
         }
@@ -63,6 +64,17 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         }
     }
 
+    @Override
+    public boolean escapesSubscriptionNames() {
+        return true;
+    }
+
+    /** The JMS client sends the same requests if its application calls {@code createTopic} and then unsubscribes. */
+    @Override
+    public boolean mayBeSubscribing(boolean followsTopicQuery) {
+        return followsTopicQuery && DeletionRules.isJmsSession(server, session);
+    }
+
     /** The protocol itself creates no queue for a consumer, but its JMS client would have done so. */
     @Override
     public boolean consumerCreatesQueue() {
@@ -71,6 +83,7 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
 
     @Override
     public void beforeSend(Message message) {
+        session.subscriptions().onSend();
         UnconfirmedProducers.beginCoreSend(message);
     }
 

@@ -138,6 +138,16 @@ record OpenWireRules(ActiveMQServer server, SessionNameResolver names, RemotingC
         return CompositeAddress.extractAddressName((String) call(mapped, "getPhysicalName"));
     }
 
+    @Override
+    public boolean escapesSubscriptionNames() {
+        return true;
+    }
+
+    @Override
+    public boolean mayBeSubscribing(boolean followsTopicQuery) throws ReflectiveOperationException {
+        return isNamed(lastCommand(), "ConsumerInfo");
+    }
+
     /**
      * Removes the tenant's prefix from the client id with which the name of a subscription begins. Artemis creates the queue under
      * the id that the client has sent, but unsubscribes under that of the connection.

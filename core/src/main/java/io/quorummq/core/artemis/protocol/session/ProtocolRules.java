@@ -80,6 +80,20 @@ interface ProtocolRules {
         return Optional.of(name);
     }
 
+    /** Returns whether a backslash precedes the dots of the client ID and the subscription name in a queue's name. */
+    default boolean escapesSubscriptionNames() {
+        return false;
+    }
+
+    /**
+     * Returns whether the deletion of a subscription may be part of a request to subscribe.
+     *
+     * @param followsTopicQuery whether the client has queried the topic right before the subscription
+     */
+    default boolean mayBeSubscribing(boolean followsTopicQuery) throws ReflectiveOperationException {
+        return false;
+    }
+
     /** Returns whether another shard may auto-create the missing queue of a new consumer. */
     default boolean consumerCreatesQueue() {
         return true;

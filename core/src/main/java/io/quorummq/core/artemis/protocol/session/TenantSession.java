@@ -15,7 +15,6 @@ import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.artemis.message.output.CoreCredit;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
-import io.quorummq.core.artemis.protocol.session.ResolvedName.Hidden;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.routing.RouterContext;
@@ -75,6 +74,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final SessionResourceManager resources;
     private final ClosedConsumerTracker closedConsumers;
     private final SuspendedConsumers suspended;
+    private final SessionSubscriptions subscriptions;
 
     /** The consumers that a protocol has created for its own purposes, without a permission check. */
     private final Set<Long> uncheckedConsumers = ConcurrentHashMap.newKeySet();
@@ -142,6 +142,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.shardRules = new SessionShardRules(server, names, connection, protocol);
         this.queueRules = new SessionQueueRules(server, this, admission, names, shardRules, usage);
         this.sendRules = new SessionSendRules(server, this, admission, names, shardRules, queueRules, usage);
+        this.subscriptions = new SessionSubscriptions(
+                server,
+                this,
+                new SessionQueueRequests(server, this, closedConsumers, super::executeQueueQuery, super::deleteQueue));
         this.resources = (SessionResourceManager) server.getResourceManager();
     }
 
@@ -169,6 +173,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         return suspended;
     }
 
+    public SessionSubscriptions subscriptions() {
+        return subscriptions;
+    }
+
     SessionNameResolver names() {
         return names;
     }
@@ -187,23 +195,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
-        return reconnectTokens.addTo(queryQueue(name), name);
-    }
-
-    private QueueQueryResult queryQueue(SimpleString name) throws Exception {
-        var own = names.queue(removePrefix(name));
-        queueRules.checkName(own);
-        closedConsumers.queried(own);
-        var queue = names.resolveQueue(own);
-        if (queue instanceof Hidden) {
-            return names.queryHiddenQueue(own);
-        }
-        var local = super.executeQueueQuery(own);
-        if (queue instanceof Remote remote) {
-            return remote.owners().queryQueue(own).orElse(local);
-        }
-        remote().ifPresent(RemoteNames::forgetLastQuery);
-        return local.isExists() ? local : protocol.substituteQueue(own).orElse(local);
+        return reconnectTokens.addTo(subscriptions.query(name), name);
     }
 
     @Override
@@ -262,7 +254,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     }
 
     @Override
-    public Queue createQueue(QueueConfiguration queue) throws Exception {
+    public @Nullable Queue createQueue(QueueConfiguration queue) throws Exception {
+        if (subscriptions.resumes(queue, false)) {
+            return null;
+        }
         reconnectTokens.redeem(queue);
         var address = names.resolveAddress(queue.getAddress());
         protocol.beforeCreateQueue(queue, address);
@@ -278,6 +273,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public void createSharedQueue(QueueConfiguration queue) throws Exception {
+        if (subscriptions.resumes(queue, true)) {
+            return;
+        }
         var address = names.resolveAddress(queue.getAddress());
         if (address instanceof Remote remote) {
             remote.owners().createQueue(queueRules.forOwner(queue), true);
@@ -292,21 +290,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public void deleteQueue(SimpleString name, boolean enforceSecurity) throws Exception {
         var requested = protocol.queueToDelete(name).orElse(null);
-        if (requested == null) {
-            return;
-        }
-        var queue = names.requireVisibleQueue(requested);
-        if (queue instanceof Local && server.locateQueue(queue.name()) == null) {
-            shardRules.requireLocal(queue.name());
-        }
-        var own = names.forArtemis(requested, queue);
-        if (closedConsumers.explainsDeletionOf(own)) {
-            return;
-        }
-        if (queue instanceof Remote remote) {
-            remote.owners().deleteQueue(remote.name(), true);
-        } else {
-            super.deleteQueue(own, enforceSecurity);
+        if (requested != null) {
+            subscriptions.delete(requested, enforceSecurity);
         }
     }
 
@@ -346,7 +331,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public @Nullable ServerConsumer createConsumer(
             long id,
-            SimpleString name,
+            SimpleString requested,
             SimpleString filter,
             int priority,
             boolean browseOnly,
@@ -355,6 +340,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean enforceSecurity)
             throws Exception {
         admission.limits().texts().checkSelector(filter, remotingConnection);
+        var name = subscriptions.actualName(requested);
         if (browseOnly) {
             protocol.beforeCreateBrowser();
         }
@@ -678,6 +664,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
      */
     @Override
     public void close(boolean failed, boolean force) {
+        subscriptions.onClose(failed || force);
         if (force && !isClosed()) {
             getSessionContext()
                     .onError(ActiveMQExceptionType.OBJECT_CLOSED.getCode(), "the session was forcibly closed");

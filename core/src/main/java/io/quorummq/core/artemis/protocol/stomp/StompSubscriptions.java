@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.protocol.session.SubscriptionRequest;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.WrongShardException;
@@ -32,6 +33,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.apache.activemq.artemis.utils.DestinationUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -309,7 +311,11 @@ public final class StompSubscriptions {
 
     /** Returns the queue of a durable subscription, or null if the subscription does not exist. */
     private @Nullable QueueQueryResult durableQueue(String durableName) throws Exception {
-        var found = session.executeQueueQuery(queueName(durableName));
+        var name = queueName(durableName);
+        var ofJms = DestinationUtil.createQueueNameForSubscription(true, connection.getClientID(), durableName);
+        var found = ((TenantSession) session)
+                .subscriptions()
+                .expecting(new SubscriptionRequest(name, ofJms, null, null), () -> session.executeQueueQuery(name));
         if (found.isExists() && found.getName().equals(found.getAddress())) {
             throw error(found.getName() + " is a queue, not a durable subscription");
         }

@@ -110,6 +110,7 @@ final class HeaderSelectorTest {
         try (var producer = session.createProducer(destination)) {
             var urgent = session.createTextMessage("urgent");
             urgent.setStringProperty("JMSXGroupID", "team");
+            urgent.setIntProperty("JMSPriority", 0); // A client that does not use JMS may send such a property.
             producer.send(urgent, DeliveryMode.PERSISTENT, 7, 0);
             producer.send(session.createTextMessage("casual"), DeliveryMode.NON_PERSISTENT, 1, 600_000);
             var last = session.createTextMessage(LAST);

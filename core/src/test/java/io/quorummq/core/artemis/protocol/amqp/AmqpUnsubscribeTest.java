@@ -5,35 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.engine.AmqpClient;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
-import io.quorummq.core.thread.BackgroundTasks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.QueueBinding;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
-import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
-import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsOperationTimedOutException;
-import org.apache.qpid.protonj2.client.DeliveryMode;
 import org.apache.qpid.protonj2.client.DurabilityMode;
+import org.apache.qpid.protonj2.client.ErrorCondition;
 import org.apache.qpid.protonj2.client.ExpiryPolicy;
-import org.apache.qpid.protonj2.client.Message;
 import org.apache.qpid.protonj2.client.Receiver;
 import org.apache.qpid.protonj2.client.ReceiverOptions;
-import org.apache.qpid.protonj2.client.SenderOptions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -151,7 +142,7 @@ final class AmqpUnsubscribeTest {
             for (var receiver : abandoned) {
                 assertThatThrownBy(() -> receiver.openFuture().get()).hasMessageContaining("timed out");
             }
-            thaw.completeOnTimeout(null, InputStalls.STALL_MIN.toMillis() * 2, TimeUnit.MILLISECONDS);
+            thaw.complete(null);
             var session = client.connection().openSession().openFuture().get(); // The broker has now read the closes.
             for (var name : names) {
                 session.openReceiver(topic, durable().linkName(name))
@@ -163,125 +154,46 @@ final class AmqpUnsubscribeTest {
         }
     }
 
-    /** A reason other than the opening itself for which the broker does not read a connection. */
-    enum Stall {
-        BUSY_THREAD,
-        FLOW_CONTROL
-    }
-
-    private ActiveMQProtonRemotingConnection onlyConnection() {
-        return entry.server().getRemotingService().getConnections().stream()
-                .filter(ActiveMQProtonRemotingConnection.class::isInstance)
-                .map(ActiveMQProtonRemotingConnection.class::cast)
-                .findAny()
-                .orElseThrow();
-    }
-
-    /** Makes the broker stop reading its only connection until the thaw. */
-    private void stall(Stall stall) throws Exception {
-        var connection = onlyConnection().getAmqpConnection();
-        var begun = new CompletableFuture<Void>();
-        connection.runLater(() -> {
-            begun.complete(null);
-            if (stall == Stall.BUSY_THREAD) {
-                thaw.join();
-            } else {
-                connection.disableAutoRead();
-                BackgroundTasks.whenDone(thaw, (done, failure) -> connection.runLater(connection::enableAutoRead));
-            }
-        });
-        begun.get();
-    }
-
     @ParameterizedTest
     @EnumSource
-    void subscriptionSurvivesAnOpeningThatTimesOutBeforeTheBrokerReadsIt(Stall stall) throws Exception {
-        start(Place.ONLY_SHARD);
-        try (var client = new AmqpClient(entry)) {
-            var first = client.connection().openReceiver(topic, durable());
-            first.openFuture().get().detach();
-            var original = subscriptions().get(0).getID();
-
-            stall(stall);
-            var abandoned = client.connection().openReceiver(topic, durable().openTimeout(100));
-            assertThatThrownBy(() -> abandoned.openFuture().get()).hasMessageContaining("timed out");
-            thaw.completeOnTimeout(null, InputStalls.STALL_MIN.toMillis() * 2, TimeUnit.MILLISECONDS);
-            client.connection().openSession().openFuture().get(); // The broker has now read the close.
-
-            assertThat(subscriptions()).extracting(Queue::getID).containsExactly(original);
-            unsubscribe(client, Duration.ofMillis(10));
-        }
-    }
-
-    @Test
-    void subscriptionSurvivesAnOpeningThatTimesOutBehindThrottledSends() throws Exception {
-        start(Place.ONLY_SHARD);
-        try (var client = new AmqpClient(entry)) {
-            client.connection()
-                    .openReceiver(topic, durable())
-                    .openFuture()
-                    .get()
-                    .detach();
-            var original = subscriptions().get(0).getID();
-            var sender =
-                    client.connection().openSender(topic, new SenderOptions().deliveryMode(DeliveryMode.AT_MOST_ONCE));
-            sender.openFuture().get();
-
-            // As under the memory alarm, each message makes the broker pause between two reads.
-            entry.server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
-                @Override
-                public void beforeMessageRoute(
-                        org.apache.activemq.artemis.api.core.Message message,
-                        RoutingContext context,
-                        boolean isDirect,
-                        boolean rejectsDuplicates) {
-                    IncomingFlowControl.throttle(onlyConnection());
-                }
-            });
-            for (var sent = 0; sent < 200; sent++) {
-                sender.send(Message.create(new byte[16 << 10]));
-            }
-            var abandoned = client.connection().openReceiver(topic, durable().openTimeout(100));
-            assertThatThrownBy(() -> abandoned.openFuture().get()).hasMessageContaining("timed out");
-            client.connection().openSession().openFuture().get(); // The broker has now read the close.
-
-            assertThat(subscriptions()).extracting(Queue::getID).containsExactly(original);
-            unsubscribe(client, Duration.ofMillis(10));
-        }
-    }
-
-    @Test
-    void idleConnectionIsNotTakenForAStalledOne() throws Exception {
-        start(Place.ONLY_SHARD);
-        try (var client = new AmqpClient(entry)) {
-            client.connection().openFuture().get();
-            unsubscribe(client, InputStalls.STALL_MIN.multipliedBy(2));
-        }
-    }
-
-    /** Opens and closes the link after a pause, and repeats that if a busy machine has made the broker keep it. */
-    private void unsubscribe(AmqpClient client, Duration pause) {
-        await().atMost(PATIENCE).pollInterval(pause).until(() -> {
-            try (var session = client.connection().openSession()) {
-                session.openReceiver(topic, durable()).openFuture().get().close();
-            }
-            return subscriptions().isEmpty();
-        });
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void otherClientsUnsubscribeByClosingTheirLink(Place place) throws Exception {
+    void onlyALinkWithoutASourceUnsubscribes(Place place) throws Exception {
         start(place);
         try (var client = new AmqpClient(entry)) {
-            client.connection()
+            var connection = client.connection();
+            connection.openReceiver(topic, durable()).openFuture().get().close();
+            connection
                     .openReceiver(topic, durable())
                     .openFuture()
                     .get()
-                    .detach();
+                    .close(ErrorCondition.create("amqp:internal-error", "the application has failed"));
+            connection.openSession().openFuture().get(); // The broker has now handled the closed links.
+            assertThat(subscriptions()).hasSize(1);
+        }
+
+        var queue = subscriptions().get(0).getName().toString();
+        try (var connection = entry.amqp(queue.substring(0, queue.lastIndexOf('.')))) {
+            connection.createSession().unsubscribe("all");
+        }
+
+        await().atMost(PATIENCE).until(() -> subscriptions().isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void subscriptionThatIsToExpireWithItsLinkDoesSo(Place place) throws Exception {
+        start(place);
+        try (var client = new AmqpClient(entry)) {
+            var options = durable();
+            options.sourceOptions().expiryPolicy(ExpiryPolicy.LINK_CLOSE);
+            var receiver = client.connection()
+                    .openReceiver(topic, options)
+                    .openFuture()
+                    .get();
             assertThat(subscriptions()).hasSize(1);
 
-            unsubscribe(client, Duration.ofMillis(10));
+            receiver.close();
+
+            await().atMost(PATIENCE).until(() -> subscriptions().isEmpty());
         }
     }
 }

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.qpid.proton.Proton;
 import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Source;
@@ -69,9 +70,14 @@ final class RawAmqpClient implements AutoCloseable {
     }
 
     Receiver openReceiver(String address) {
+        return openReceiver(address, source -> {});
+    }
+
+    Receiver openReceiver(String address, Consumer<Source> options) {
         var receiver = session.receiver("link-" + ++names);
         var source = new Source();
         source.setAddress(address);
+        options.accept(source);
         receiver.setSource(source);
         receiver.setTarget(new Target());
         receiver.open();

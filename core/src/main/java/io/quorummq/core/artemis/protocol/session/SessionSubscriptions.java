@@ -1,0 +1,313 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.message.selector.SelectorEquivalence;
+import io.quorummq.core.artemis.message.selector.SelectorRewriter;
+import io.quorummq.core.artemis.security.DelegatedLogin;
+import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
+import org.apache.activemq.artemis.core.security.CheckType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a session resume a durable subscription whose queue name or selector another library has spelled differently.
+ *
+ * <p>Artemis and its JMS client compare the text of the stored filter with their own. If it differs, they delete the queue
+ * and create it again, and only that last request has the new text. Such a deletion is therefore held until the session's
+ * next request, and dropped if that creates the same subscription.
+ */
+public final class SessionSubscriptions {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionSubscriptions.class);
+
+    /** A client ID and a subscription name, as the core and OpenWire protocols join them. Dots within them are escaped. */
+    private static final Pattern WITH_CLIENT_ID =
+            Pattern.compile("(?:[^\\\\.:]|\\\\.|:(?!:))++\\.(?:[^\\\\.:]|\\\\.|:(?!:))++");
+
+    private static final Pattern ESCAPED = Pattern.compile("\\\\(.)");
+
+    /** Ends the wait for a next request. The connection of a client that is stalled for so long has failed by then. */
+    private static final Duration HOLD_MAX = Duration.ofSeconds(90);
+
+    private final ActiveMQServer server;
+    private final TenantSession session;
+    private final SessionQueueRequests requests;
+
+    private volatile @Nullable SubscriptionRequest expected;
+
+    /** The address whose bindings the client has queried in its previous request. */
+    private volatile @Nullable SimpleString queriedTopic;
+
+    /** The subscription that the client has found with its last query. */
+    private volatile @Nullable Lookup last;
+
+    /** The subscription whose deletion is held. Changed only under this object's monitor. */
+    private volatile @Nullable Lookup held;
+
+    private record Lookup(
+            SimpleString requested, SimpleString actual, QueueQueryResult found, boolean followsTopicQuery) {}
+
+    SessionSubscriptions(ActiveMQServer server, TenantSession session, SessionQueueRequests requests) {
+        this.server = server;
+        this.session = session;
+        this.requests = requests;
+    }
+
+    /** Runs work that looks up, creates or deletes the given subscription through the session. */
+    public <T> T expecting(SubscriptionRequest request, Callable<T> work) throws Exception {
+        expected = request;
+        try {
+            return work.call();
+        } finally {
+            expected = null;
+            last = null;
+        }
+    }
+
+    void onBindingQuery(SimpleString address) {
+        finishDeletion(held);
+        queriedTopic = address;
+    }
+
+    /** Must not block, because it runs under the session's monitor and possibly on a network thread. */
+    void onSend() {
+        if (queriedTopic != null) {
+            queriedTopic = null;
+        }
+        var subscription = held;
+        if (subscription != null) {
+            finishInBackground(subscription);
+        }
+    }
+
+    /** After a failure, the request that would have kept the subscription may have been lost. */
+    void onClose(boolean failed) {
+        if (failed) {
+            release();
+        } else {
+            finishDeletion(held);
+        }
+    }
+
+    QueueQueryResult query(SimpleString name) throws Exception {
+        var topic = queriedTopic;
+        queriedTopic = null;
+        last = null;
+        finishDeletion(held);
+        var lookup = find(name, topic);
+        if (isSubscription(lookup.found()) && finishDeletionsOfOtherSessions(lookup)) {
+            lookup = find(name, topic);
+        }
+        var found = lookup.found();
+        last = isSubscription(found) ? lookup : null;
+        var request = expected;
+        return request != null && found.isExists() ? withSpelling(found, request.filter()) : found;
+    }
+
+    /** Queries the requested name last, because the session remembers whether all shards have answered that. */
+    private Lookup find(SimpleString name, @Nullable SimpleString queried) throws Exception {
+        var otherName = otherNameOf(name).orElse(null);
+        var other = otherName == null ? null : requests.query(otherName);
+        var own = requests.query(name);
+        var request = expected;
+        var topic = request == null ? null : request.topic();
+        if (otherName != null
+                && other != null
+                && !own.isExists()
+                && isSubscription(other)
+                && other.isDurable()
+                && (topic == null || session.removePrefix(topic).equals(other.getAddress()))) {
+            return new Lookup(name, otherName, other, other.getAddress().equals(queried));
+        }
+        return new Lookup(name, name, own, queried != null && queried.equals(own.getAddress()));
+    }
+
+    private Optional<SimpleString> otherNameOf(SimpleString name) {
+        var request = expected;
+        var other = name;
+        if (request != null && request.name().equals(name)) {
+            other = request.otherName();
+        } else if (protocol().escapesSubscriptionNames() && name.contains('\\') && hasClientId(name)) {
+            other = SimpleString.of(ESCAPED.matcher(name).replaceAll("$1"));
+        }
+        var connection = session.getRemotingConnection();
+        return Optional.of(other)
+                .filter(any -> !any.equals(name) && !(connection instanceof DelegatedLogin))
+                .filter(any -> session.textLimits().allowsName(any, connection));
+    }
+
+    private static boolean hasClientId(SimpleString name) {
+        return WITH_CLIENT_ID.matcher(name).matches();
+    }
+
+    private static boolean isSubscription(QueueQueryResult queue) {
+        return queue.isExists()
+                && queue.getRoutingType() == RoutingType.MULTICAST
+                && !Boolean.TRUE.equals(queue.isConfigurationManaged());
+    }
+
+    /** Shows Artemis its own text if the stored filter means the same. */
+    private static QueueQueryResult withSpelling(QueueQueryResult found, @Nullable SimpleString filter) {
+        if (Objects.equals(found.getFilterString(), filter)
+                || !SelectorEquivalence.areSame(found.getFilterString(), filter)) {
+            return found;
+        }
+        var shown = QueueConfiguration.of(found.getName())
+                .setAddress(found.getAddress())
+                .setRoutingType(found.getRoutingType())
+                .setDurable(found.isDurable())
+                .setAutoCreated(found.isAutoCreated())
+                .setConfigurationManaged(found.isConfigurationManaged())
+                .setFilterString(filter);
+        return new QueueQueryResult(
+                shown, found.getConsumerCount(), found.getMessageCount(), found.isAutoCreateQueues(), true, null);
+    }
+
+    /** Returns the queue that a client means by this name. */
+    SimpleString actualName(SimpleString name) throws Exception {
+        var lookup = last;
+        if (lookup != null && lookup.requested().equals(name)) {
+            return lookup.actual();
+        }
+        return otherNameOf(name).isEmpty() ? name : find(name, null).actual();
+    }
+
+    void delete(SimpleString name, boolean enforceSecurity) throws Exception {
+        finishDeletion(held);
+        var lookup = last;
+        last = null;
+        if (lookup == null || !lookup.requested().equals(name)) {
+            // A query would make a core client's request look like one to unsubscribe; see ClosedConsumerTracker.
+            requests.delete(protocol() instanceof OpenWireRules ? actualName(name) : name, enforceSecurity);
+        } else if (enforceSecurity && mayBeCreatedAgain(lookup)) {
+            hold(lookup);
+        } else {
+            requests.delete(lookup.actual(), enforceSecurity);
+        }
+    }
+
+    private boolean mayBeCreatedAgain(Lookup lookup) throws Exception {
+        return lookup.found().getFilterString() != null
+                && lookup.found().isDurable()
+                && lookup.found().getConsumerCount() == 0
+                && !(session.getRemotingConnection() instanceof DelegatedLogin)
+                && protocol().mayBeSubscribing(lookup.followsTopicQuery() && hasClientId(lookup.requested()));
+    }
+
+    private void hold(Lookup subscription) throws Exception {
+        var queue = server.locateQueue(subscription.found().getName());
+        if (queue != null) {
+            var permission = CheckType.DELETE_DURABLE_QUEUE;
+            server.getSecurityStore().check(queue.getAddress(), queue.getName(), permission, session);
+            new QueueOwnershipPolicy(server).check(session, queue, permission);
+        }
+        synchronized (this) {
+            held = subscription;
+        }
+        BackgroundTasks.after(server.getScheduledPool(), HOLD_MAX, () -> finishInBackground(subscription));
+    }
+
+    /**
+     * Must be called before a queue is created.
+     *
+     * @return true if the request only resumes a subscription, so that nothing is to be created
+     */
+    boolean resumes(QueueConfiguration queue, boolean isShared) throws Exception {
+        queriedTopic = null;
+        var lookup = isShared && held == null ? last : held;
+        if (lookup == null || !lookup.requested().equals(queue.getName())) {
+            finishDeletion(held);
+            last = null;
+            return false;
+        }
+        var wasHeld = release() != null;
+        if (!wasHeld && !isShared) {
+            return false; // Another thread has just deleted it.
+        }
+        var filter = queue.getFilterString();
+        if (!wasHeld && Objects.equals(lookup.found().getFilterString(), filter)) {
+            return false; // The query may be old, and Artemis accepts this text.
+        }
+        session.textLimits().checkFilter(lookup.found().getName(), filter, session.getRemotingConnection());
+        if (session.removePrefix(queue.getAddress()).equals(lookup.found().getAddress())
+                && SelectorEquivalence.areSame(lookup.found().getFilterString(), filter)) {
+            last = lookup;
+            return true;
+        }
+        last = null;
+        if (wasHeld) {
+            // An invalid selector replaces nothing.
+            SelectorDepthLimit.check(filter);
+            var unused = FilterImpl.createFilter(SelectorRewriter.stored(filter));
+            requests.delete(lookup.actual(), true);
+        }
+        return false;
+    }
+
+    private synchronized @Nullable Lookup release() {
+        var subscription = held;
+        held = null;
+        return subscription;
+    }
+
+    /** The client ID in the name belongs to one connection, so no other can have unsubscribed. */
+    private boolean finishDeletionsOfOtherSessions(Lookup lookup) {
+        var isDeleted = false;
+        if (protocol() instanceof CoreRules && lookup.found().getFilterString() != null) {
+            for (var other : server.getSessions(session.getConnectionID().toString())) {
+                var subscription = other instanceof TenantSession sibling ? sibling.subscriptions().held : null;
+                if (subscription != null && subscription.actual().equals(lookup.actual())) {
+                    ((TenantSession) other).subscriptions().finishDeletion(subscription);
+                    isDeleted = true;
+                }
+            }
+        }
+        return isDeleted;
+    }
+
+    private void finishInBackground(Lookup subscription) {
+        if (subscription.equals(held)) {
+            session.getSessionExecutor().execute(() -> finishDeletion(subscription));
+        }
+    }
+
+    /** Deletes the subscription if that is still held, or waits for the thread that does. */
+    private void finishDeletion(@Nullable Lookup subscription) {
+        if (subscription == null) {
+            return;
+        }
+        synchronized (this) {
+            if (!subscription.equals(held)) {
+                return;
+            }
+            try {
+                requests.delete(subscription.actual(), true);
+            } catch (Exception e) {
+                LOG.warn(
+                        "Failed to delete subscription {}, from which its client has unsubscribed: {}. It remains until"
+                                + " the client unsubscribes again or an administrator deletes it.",
+                        subscription.found().getName(),
+                        e.toString());
+            } finally {
+                held = null;
+            }
+        }
+    }
+
+    private ProtocolRules protocol() {
+        return session.shardRules().protocol();
+    }
+}

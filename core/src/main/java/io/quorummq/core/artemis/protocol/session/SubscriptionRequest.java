@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscription that Artemis is about to look up for a client, if its protocol knows that in advance.
+ *
+ * @param name the name of its queue in this protocol
+ * @param otherName the name under which another client library would have created it
+ * @param topic null if the client has named none
+ * @param filter the text with which Artemis will compare the stored filter
+ */
+public record SubscriptionRequest(
+        SimpleString name,
+        SimpleString otherName,
+        @Nullable SimpleString topic,
+        @Nullable SimpleString filter) {}

@@ -14,6 +14,7 @@ import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.credential.KeyVerifier;
 import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.queues.TestNode;
+import io.quorummq.testing.OtherUserProxy;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -68,6 +69,22 @@ final class KeysTest {
     @AfterAll
     void stop() {
         node.close();
+    }
+
+    @Test
+    void commandsSendNoKeyToAnotherLocalUser() throws Exception {
+        var home = node.home();
+        var cmqEndpoint = Files.readString(home.cmqEndpoint());
+        try (var proxy = new OtherUserProxy(node.port(Port.CMQ))) {
+            var other = "http://127.0.0.1:" + proxy.port();
+            Files.writeString(home.cmqEndpoint(), other);
+
+            for (var words : List.of("queue list", "credential list --endpoint=" + other)) {
+                assertThat(shell.runExpecting(1, words).err()).contains("user " + OtherUserProxy.STRANGER);
+            }
+        } finally {
+            Files.writeString(home.cmqEndpoint(), cmqEndpoint);
+        }
     }
 
     @Test

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.sun.net.httpserver.HttpServer;
 import io.quorummq.cmqclient.FakeCmqServer;
 import io.quorummq.cmqclient.LoginOptions;
+import io.quorummq.config.InstanceDirectory;
+import io.quorummq.testing.OtherUserProxy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -399,6 +401,21 @@ class BenchCommandTest {
     void rejectsCmqTargetWithoutCredentialBeforeRunning() {
         assertThat(execute(Map.of(), "--messages=1")).isEqualTo(2);
         assertThat(err.toString()).contains("QUORUMMQ_SECRET_ID");
+    }
+
+    @Test
+    void sendsNoKeyOfAnInstanceToAnotherLocalUser() throws Exception {
+        var home = InstanceDirectory.at(directory);
+        Files.createDirectories(home.etc());
+        Files.writeString(home.credentials(), "AKIDbench keyOfTheTestUser\n");
+        try (var broker = new PlainArtemis();
+                var proxy = new OtherUserProxy(broker.port())) {
+            var code =
+                    execute(Map.of(), "--home=" + directory, "--uri=tcp://127.0.0.1:" + proxy.port(), "--messages=1");
+
+            assertThat(code).isNotZero();
+            assertThat(err.toString()).contains("user " + OtherUserProxy.STRANGER);
+        }
     }
 
     private int run(String... arguments) {

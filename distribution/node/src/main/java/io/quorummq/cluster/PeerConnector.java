@@ -4,6 +4,7 @@ package io.quorummq.cluster;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.protocol.ClusterClient;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.GrpcPeerClient;
 import io.quorummq.replication.peer.NodeAddress;
@@ -25,6 +26,7 @@ public final class PeerConnector implements ClusterConnector {
                     + ": specify one with --home or QUORUMMQ_HOME, or create one with 'quorummq create'");
         }
         ClusterClient.preload();
+        SocketOwners.trustOwnerOf(home.directory());
         var cluster = ClusterConfiguration.read(home.cluster());
         try {
             var calls = GrpcPeerClient.forCommandLine(

@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.plugin.Plugins;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.core.thread.LazyWakeupThreadPool;
 import io.quorummq.core.thread.Scheduler;
 import io.quorummq.core.thread.SystemScheduler;
@@ -71,6 +72,7 @@ record NodeResources(
                 LazyWakeupThreadPool.HALF_THE_PROCESSORS,
                 Math.max(THREADS_MAX, 2 * LazyWakeupThreadPool.HALF_THE_PROCESSORS),
                 Threads.factory("forwarded-requests"));
+        SocketOwners.trustOwnerOf(home.directory());
         var tls = readTls(home);
         var plugins = configuration.loadPlugins(wall);
         var peers = new GrpcPeerClient(cluster.clusterId(), tls, threads);

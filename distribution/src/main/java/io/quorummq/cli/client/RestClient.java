@@ -4,6 +4,7 @@ package io.quorummq.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cmqclient.ClientLogin;
+import io.quorummq.cmqclient.LocalHttp;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.json.Json;
@@ -36,7 +37,7 @@ public final class RestClient {
     private static final String PROBLEM_PREFIX = "urn:quorummq:problem:";
 
     private final URI root;
-    private final String authorization;
+    private final ClientLogin login;
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .proxy(HttpClient.Builder.NO_PROXY)
@@ -52,7 +53,7 @@ public final class RestClient {
                     "endpoint=" + endpoint + ", allowed: http://HOST[:PORT] or https://HOST[:PORT]");
         }
         root = endpoint.resolve(RestApi.ROOT + "/");
-        authorization = login.authorization();
+        this.login = login;
         maySendKey = !ClientLogin.isExposedAt(endpoint);
     }
 
@@ -75,14 +76,14 @@ public final class RestClient {
         if (!maySendKey) {
             requirePlaintextAllowed();
         }
-        var body = members.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(Json.bytes(members));
-        return send(request(path).method(method, body).header("Authorization", authorization));
+        var body = members.isEmpty() ? new byte[0] : Json.bytes(members);
+        return send(method, path, Map.of("Authorization", login.authorization()), body);
     }
 
     /** A node that requires TLS says so before it asks for a login, so the key need not cross the network in vain. */
     private void requirePlaintextAllowed() {
         try {
-            send(request("users"));
+            send("GET", "users", Map.of(), new byte[0]);
         } catch (RestException e) {
             if (e.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {
                 throw e;
@@ -91,21 +92,25 @@ public final class RestClient {
         maySendKey = true;
     }
 
-    private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(root + path)).timeout(RESPONSE_MAX);
-    }
-
-    private ResponseRow send(HttpRequest.Builder builder) {
-        var request = builder.build();
+    private ResponseRow send(String method, String path, Map<String, String> headers, byte[] body) {
+        var url = URI.create(root + path);
         try {
-            var response = http.send(request, BodyHandlers.ofInputStream());
+            if (LocalHttp.isRequired(login, root)) {
+                var response = LocalHttp.send(method, url, headers, body, RESPONSE_MAX);
+                return read(response.status(), response.body());
+            }
+            var request = HttpRequest.newBuilder(url)
+                    .timeout(RESPONSE_MAX)
+                    .method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
+            headers.forEach(request::header);
+            var response = http.send(request.build(), BodyHandlers.ofInputStream());
             try (var in = response.body()) {
                 return read(response.statusCode(), in.readNBytes(RESPONSE_BYTES_MAX));
             }
         } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException e) {
             throw new IllegalStateException("cannot connect to " + root + reason(e), e);
         } catch (IOException e) {
-            var outcome = request.method().equals("GET") ? "" : ", so the outcome of the request is unknown";
+            var outcome = method.equals("GET") ? "" : ", so the outcome of the request is unknown";
             throw new IllegalStateException(root + " did not respond" + outcome + reason(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

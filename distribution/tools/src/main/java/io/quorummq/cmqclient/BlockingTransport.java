@@ -8,19 +8,19 @@ import java.io.IOException;
 import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /**
  * A transport of the CMQ client that makes one call at a time on the caller's thread, using the JDK HTTP client that
  * loads the fewest classes.
  *
- * @param login the password to send with each call; null if the calls are signed
+ * @param signs whether the calls are signed; otherwise each call has the password
  */
-record BlockingTransport(
-        CmqClientEndpoint endpoint, @Nullable ClientLogin login, Duration connectTimeout)
+record BlockingTransport(CmqClientEndpoint endpoint, ClientLogin login, boolean signs, Duration connectTimeout)
         implements CmqClientTransport {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -29,27 +29,44 @@ record BlockingTransport(
     @Override
     public void post(CmqClientCall call) {
         try {
-            if (login != null && ClientLogin.isExposedAt(endpoint.uri())) {
-                requirePlaintextAllowed(call);
-            }
-            var http = openConnection(call, call.form().length);
-            if (login != null) {
-                http.setRequestProperty("Authorization", login.authorization());
-            }
-            var status = send(http, call.form());
-            if (status == HttpURLConnection.HTTP_OK) {
-                read(http, call);
-            } else if (login != null) {
-                throw rejection(http, status);
-            } else {
-                http.disconnect();
-            }
-            call.end(status);
+            call.end(LocalHttp.isRequired(login, endpoint.uri()) ? postLocally(call) : postWithJdk(call));
         } catch (UnknownHostException e) {
             call.fail(new IOException("unknown host " + endpoint.uri().getHost(), e));
         } catch (IOException | IllegalArgumentException e) {
             call.fail(e);
         }
+    }
+
+    private int postLocally(CmqClientCall call) throws IOException {
+        var headers = signs
+                ? Map.of("Content-Type", CmqClientCall.CONTENT_TYPE)
+                : Map.of("Content-Type", CmqClientCall.CONTENT_TYPE, "Authorization", login.authorization());
+        var response = LocalHttp.send("POST", url(), headers, call.form(), call.timeout());
+        if (response.status() == HttpURLConnection.HTTP_OK) {
+            call.add(ByteBuffer.wrap(response.body()));
+        } else if (!signs) {
+            throw rejection(response.status(), new String(response.body(), UTF_8));
+        }
+        return response.status();
+    }
+
+    private int postWithJdk(CmqClientCall call) throws IOException {
+        if (!signs && ClientLogin.isExposedAt(endpoint.uri())) {
+            requirePlaintextAllowed(call);
+        }
+        var http = openConnection(call, call.form().length);
+        if (!signs) {
+            http.setRequestProperty("Authorization", login.authorization());
+        }
+        var status = send(http, call.form());
+        if (status == HttpURLConnection.HTTP_OK) {
+            read(http, call);
+        } else if (!signs) {
+            throw rejection(http, status);
+        } else {
+            http.disconnect();
+        }
+        return status;
     }
 
     /** A node that requires TLS says so before it asks for a login, so the password need not cross the network in vain. */
@@ -73,23 +90,25 @@ record BlockingTransport(
         }
     }
 
-    /** Explains the status of a call with a password. A rejected login is final, whereas other failures may pass. */
     private static IOException rejection(HttpURLConnection http, int status) throws IOException {
         try (var in = http.getErrorStream()) {
-            var body = in == null ? "" : new String(in.readNBytes(BUFFER_BYTES), UTF_8);
-            return switch (status) {
-                case HttpURLConnection.HTTP_UNAUTHORIZED ->
-                    new LoginRejectedException("the user name or the key is wrong");
-                case HttpURLConnection.HTTP_NOT_FOUND ->
-                    new LoginRejectedException(
-                            "this is not a node, or the node is older than this command and accepts only users whose name begins with AKID");
-                case HttpURLConnection.HTTP_FORBIDDEN -> new LoginRejectedException(detail(body, status));
-                case TOO_MANY_REQUESTS -> new IOException("too many failed logins. " + detail(body, status));
-                default -> new IOException(detail(body, status));
-            };
+            return rejection(status, in == null ? "" : new String(in.readNBytes(BUFFER_BYTES), UTF_8));
         } finally {
             http.disconnect();
         }
+    }
+
+    /** Explains the status of a call with a password. A rejected login is final, whereas other failures may pass. */
+    private static IOException rejection(int status, String body) {
+        return switch (status) {
+            case HttpURLConnection.HTTP_UNAUTHORIZED -> new LoginRejectedException("the user name or the key is wrong");
+            case HttpURLConnection.HTTP_NOT_FOUND ->
+                new LoginRejectedException(
+                        "this is not a node, or the node is older than this command and accepts only users whose name begins with AKID");
+            case HttpURLConnection.HTTP_FORBIDDEN -> new LoginRejectedException(detail(body, status));
+            case TOO_MANY_REQUESTS -> new IOException("too many failed logins. " + detail(body, status));
+            default -> new IOException(detail(body, status));
+        };
     }
 
     private static String detail(String problem, int status) {
@@ -101,9 +120,12 @@ record BlockingTransport(
         }
     }
 
+    private URI url() {
+        return endpoint.uri().resolve(signs ? endpoint.path() : COMMANDS_PATH);
+    }
+
     private HttpURLConnection openConnection(CmqClientCall call, int bodyBytes) throws IOException {
-        var path = login == null ? endpoint.path() : COMMANDS_PATH;
-        var http = (HttpURLConnection) endpoint.uri().resolve(path).toURL().openConnection(Proxy.NO_PROXY);
+        var http = (HttpURLConnection) url().toURL().openConnection(Proxy.NO_PROXY);
         http.setDoOutput(true);
         http.setRequestProperty("Content-Type", CmqClientCall.CONTENT_TYPE);
         http.setInstanceFollowRedirects(false);

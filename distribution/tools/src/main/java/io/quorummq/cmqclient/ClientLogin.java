@@ -8,8 +8,16 @@ import io.quorummq.core.credential.Credential;
 import java.net.URI;
 import java.util.Base64;
 
-/** The user name and password of a command. They may be those of an external user, which no {@link Credential} can hold. */
-public record ClientLogin(String user, String password) {
+/**
+ * The user name and password of a command. They may be those of an external user, which no {@link Credential} can hold.
+ *
+ * @param isFromInstance whether the command has taken the password from an instance directory
+ */
+public record ClientLogin(String user, String password, boolean isFromInstance) {
+    public ClientLogin(String user, String password) {
+        this(user, password, false);
+    }
+
     public static ClientLogin of(Credential credential) {
         return new ClientLogin(credential.secretId(), credential.secretKey());
     }

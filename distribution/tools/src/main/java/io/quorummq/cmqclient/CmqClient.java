@@ -69,17 +69,18 @@ public final class CmqClient implements AutoCloseable {
         this.transport = new PooledTransport(this.endpoint, settings);
     }
 
-    private CmqClient(CmqClientEndpoint endpoint, SignedFormBuilder form, @Nullable ClientLogin password) {
+    private CmqClient(CmqClientEndpoint endpoint, SignedFormBuilder form, ClientLogin login, boolean signs) {
         this.endpoint = endpoint;
         this.timeout = CmqClientSettings.DEFAULT.timeout();
         this.form = form;
-        this.transport = new BlockingTransport(endpoint, password, timeout);
+        this.transport = new BlockingTransport(endpoint, login, signs, timeout);
     }
 
     /** Returns a client whose methods block until the response has arrived. It starts faster than a connection pool. */
     public static CmqClient blocking(URI endpoint, Credential credential, InstantSource clock, RandomGenerator random) {
         var to = CmqClientEndpoint.of(endpoint);
-        return new CmqClient(to, new SignedFormBuilder(to, credential, false, clock, random.nextInt(1 << 30)), null);
+        var form = new SignedFormBuilder(to, credential, false, clock, random.nextInt(1 << 30));
+        return new CmqClient(to, form, ClientLogin.of(credential), true);
     }
 
     /** Returns the blocking client of the commands, to which CMQ's rules for names, ranges and defaults do not apply. */
@@ -87,7 +88,7 @@ public final class CmqClient implements AutoCloseable {
         var to = CmqClientEndpoint.of(endpoint);
         var signer = login.canSign() ? new Credential(login.user(), login.password()) : null;
         var form = new SignedFormBuilder(to, signer, true, clock, random.nextInt(1 << 30));
-        var client = new CmqClient(to, form, signer == null ? login : null);
+        var client = new CmqClient(to, form, login, signer != null);
         // Without TLS, anyone on the network could forge the response that asks for the key.
         client.fallback = signer == null || ClientLogin.isExposedAt(endpoint) ? null : login;
         return client;
@@ -263,7 +264,7 @@ public final class CmqClient implements AutoCloseable {
             }
             fallback = null;
             form.stopSigning();
-            transport = new BlockingTransport(endpoint, password, timeout);
+            transport = new BlockingTransport(endpoint, password, false, timeout);
             return exchange(action, parameters, wait);
         });
     }

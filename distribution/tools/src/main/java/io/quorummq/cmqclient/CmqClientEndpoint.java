@@ -26,7 +26,7 @@ record CmqClientEndpoint(URI uri, String host, String path) {
      * Returns the Host header exactly as it will be sent, since it is signed. The port is omitted if it is the scheme's
      * default.
      */
-    private static String hostHeader(URI uri) {
+    static String hostHeader(URI uri) {
         int defaultPort = "https".equals(uri.getScheme()) ? 443 : 80;
         return uri.getPort() == -1 || uri.getPort() == defaultPort
                 ? uri.getHost()

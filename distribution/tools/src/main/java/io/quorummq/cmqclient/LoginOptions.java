@@ -13,6 +13,7 @@ import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.socket.SocketOwners;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -130,7 +131,11 @@ public final class LoginOptions {
         if (!hasHome()) {
             throw noCredential();
         }
-        var chosen = chosenHome();
+        var login = loginOf(chosenHome());
+        return new ClientLogin(login.user(), login.password(), true);
+    }
+
+    private static ClientLogin loginOf(InstanceDirectory chosen) {
         var user = commandUserOf(chosen);
         if (hasReadableKey(user)) {
             return ClientLogin.of(user);
@@ -160,7 +165,8 @@ public final class LoginOptions {
         return home != null || Files.exists(chosenHome().credentials());
     }
 
-    private boolean isFromEnvironment() {
+    /** Returns whether the credential is that of the environment, and not that of an instance directory. */
+    public boolean isFromEnvironment() {
         return home == null && (environment.containsKey(ID) || environment.containsKey(KEY));
     }
 
@@ -211,6 +217,7 @@ public final class LoginOptions {
             throw new CredentialException("no instance directory at " + home.directory()
                     + ": specify one with --home or " + HOME + ", or create one with 'quorummq create'");
         }
+        SocketOwners.trustOwnerOf(home.directory());
         return CredentialFile.open(home.credentials(), System::nanoTime).list();
     }
 

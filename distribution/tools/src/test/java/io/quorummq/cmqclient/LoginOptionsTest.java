@@ -28,7 +28,7 @@ final class LoginOptionsTest {
         CredentialFile.open(home.credentials(), System::nanoTime).add(new Credential("AKIDshop", "other"));
         var options = new LoginOptions(Map.of(), directory, directory);
 
-        assertThat(options.login()).isEqualTo(new ClientLogin("admin", "keyOfTheTestUser"));
+        assertThat(options.login()).isEqualTo(new ClientLogin("admin", "keyOfTheTestUser", true));
         assertThat(options.required().secretId()).as("for signed requests").isEqualTo("AKIDshop");
         Files.delete(home.commandUser());
         assertThat(options.login().user()).isEqualTo("AKIDshop");

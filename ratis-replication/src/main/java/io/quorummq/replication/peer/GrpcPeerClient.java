@@ -74,6 +74,7 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
 
     private GrpcPeerClient(
             UUID cluster, @Nullable TlsFiles tls, Executor executor, @Nullable EventLoopGroup ownThread) {
+        ListenerOwnerFilter.install();
         this.ownThread = ownThread;
         this.cluster = cluster;
         this.tls = tls;

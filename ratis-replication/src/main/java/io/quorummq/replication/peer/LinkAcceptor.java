@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
+import io.quorummq.core.LogLimiter;
+import io.quorummq.core.socket.SocketOwners;
+import io.quorummq.core.socket.SocketOwners.UntrustedUserException;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
@@ -8,6 +13,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.grpc.netty.ProtocolNegotiationEvent;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelFutureListener;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
@@ -16,16 +22,23 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.timeout.ReadTimeoutHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Distinguishes connections of {@link LinkTransport} from gRPC connections by their first bytes, and takes them over from gRPC.
+ * Without TLS, it first rejects the callers of other {@linkplain SocketOwners local users}.
  */
 final class LinkAcceptor implements ProtocolNegotiator {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkAcceptor.class);
+
+    private final LogLimiter rejections = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
     private final @Nullable SslContext tls;
-    private final LinkTransport.LinkService service;
+    private final LinkTransport.@Nullable LinkService service;
     private final ProtocolNegotiator grpc;
 
-    LinkAcceptor(@Nullable SslContext tls, LinkTransport.LinkService service) {
+    /** Without a service, the port serves only gRPC. */
+    LinkAcceptor(@Nullable SslContext tls, LinkTransport.@Nullable LinkService service) {
         this.tls = tls;
         this.service = service;
         grpc = tls == null ? InternalProtocolNegotiators.serverPlaintext() : InternalProtocolNegotiators.serverTls(tls);
@@ -80,9 +93,15 @@ final class LinkAcceptor implements ProtocolNegotiator {
             if (in.readableBytes() < Long.BYTES) {
                 return;
             }
-            if (in.getLong(in.readerIndex()) == LinkTransport.GREETING) {
-                in.skipBytes(Long.BYTES);
-                accept(context);
+            if (!context.channel().isOpen() || (tls == null && !isTrusted(context.channel()))) {
+                in.skipBytes(in.readableBytes());
+                var unused = context.close();
+                return;
+            }
+            if (service != null && in.getLong(in.readerIndex()) == LinkTransport.GREETING) {
+                // A client sends nothing more until it has the reply.
+                in.skipBytes(in.readableBytes());
+                accept(context, service);
             } else {
                 context.pipeline().addAfter(context.name(), null, grpc.newHandler(http2));
                 context.fireUserEventTriggered(begin);
@@ -90,8 +109,22 @@ final class LinkAcceptor implements ProtocolNegotiator {
             context.pipeline().remove(this);
         }
 
+        private boolean isTrusted(Channel channel) {
+            try {
+                SocketOwners.requireTrustedPeer(channel.localAddress(), channel.remoteAddress());
+                return true;
+            } catch (UntrustedUserException e) {
+                if (rejections.allows()) {
+                    LOG.warn("Rejected a connection to the peer port: {}", e.getMessage());
+                }
+            } catch (IOException e) {
+                LOG.debug("Failed to identify a caller of the peer port", e);
+            }
+            return false;
+        }
+
         @SuppressWarnings("FutureReturnValueIgnored") // A client that does not receive the greeting disconnects.
-        private void accept(ChannelHandlerContext context) {
+        private void accept(ChannelHandlerContext context, LinkTransport.LinkService links) {
             var pipeline = context.pipeline();
             // Remove gRPC's handler, which would close the link for not completing an HTTP/2 handshake in time.
             pipeline.removeLast();
@@ -100,7 +133,7 @@ final class LinkAcceptor implements ProtocolNegotiator {
                 pipeline.addLast(tls.newHandler(context.alloc()));
             }
             pipeline.addLast(
-                    new ReadTimeoutHandler(LinkServerHandler.SILENCE_SECONDS_MAX), new LinkServerHandler(service));
+                    new ReadTimeoutHandler(LinkServerHandler.SILENCE_SECONDS_MAX), new LinkServerHandler(links));
             var link = context.channel();
             var portClosed = link.parent().closeFuture();
             ChannelFutureListener closing = closed -> link.close();

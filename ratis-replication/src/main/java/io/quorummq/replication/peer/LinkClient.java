@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
+import io.quorummq.core.socket.SocketOwners;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -57,6 +58,9 @@ public final class LinkClient implements AutoCloseable {
             throw new IOException(
                     address
                             + " does not support replication links (direct connections for Raft log entries); gRPC is used instead");
+        }
+        if (tls == null) {
+            SocketOwners.requireTrustedPeer(socket.getLocalSocketAddress(), socket.getRemoteSocketAddress());
         }
         var spoken = tls == null ? socket : secured(tls);
         socket.setSoTimeout(Math.toIntExact(silenceMax.toMillis()));

@@ -30,6 +30,7 @@ public record PeerPort(
      * @throws IOException if a TLS file cannot be read; the message names the file
      */
     public Parameters raftParameters(UUID self) throws IOException {
+        ListenerOwnerFilter.install();
         var parameters = new Parameters();
         var config = tls == null ? null : tls.config();
         var links = new LinkTransport(config);

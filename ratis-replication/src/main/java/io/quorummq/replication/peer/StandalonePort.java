@@ -25,9 +25,7 @@ public final class StandalonePort implements Closeable {
                 .withChildOption(ChannelOption.SO_REUSEADDR, true)
                 .maxInboundMessageSize(PeerProtocol.MESSAGE_BYTES_MAX);
         var tls = port.tls();
-        if (tls != null) {
-            builder.sslContext(tls.forServer());
-        }
+        builder.protocolNegotiator(new LinkAcceptor(tls == null ? null : tls.forServer(), null));
         server = port.withServices(builder).build();
         try {
             server.start();

@@ -89,6 +89,11 @@ final class AcceptorSettings {
                 number(TransportConstants.BACKLOG_PROP_NAME, SYSTEM_DEFAULT));
     }
 
+    /** Returns whether the acceptor expects neither TLS nor a PROXY header. */
+    boolean isPlain() {
+        return tls.isEmpty() && proxies.isEmpty();
+    }
+
     boolean allowsEpoll() {
         return flag(acceptor, TransportConstants.USE_EPOLL_PROP_NAME, TransportConstants.DEFAULT_USE_EPOLL);
     }

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.gateway;
 import io.netty.channel.Channel;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.utils.ProxyProtocolUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ record ClientIdentity(
         String destination,
         @Nullable String proxyVersion,
         @Nullable Tls tls) {
+    private static final Pattern LOOPBACK = Pattern.compile("127(\\.\\d{1,3}){3}:\\d{1,5}");
+
     /**
      * The result of a client's TLS handshake.
      *
@@ -36,6 +39,11 @@ record ClientIdentity(
     /** Returns the client's verified certificate chain, which is empty if it presented none. */
     List<X509Certificate> certificates() {
         return tls == null ? List.of() : tls.certificates();
+    }
+
+    /** Returns whether the client has connected over loopback, with neither a proxy nor TLS. */
+    boolean isPlainLoopback() {
+        return tls == null && proxyVersion == null && LOOPBACK.matcher(address).matches();
     }
 
     /** Stores the addresses where Artemis looks for those of a proxied connection. */

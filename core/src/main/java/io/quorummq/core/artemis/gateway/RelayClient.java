@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.CauseChain;
 import java.io.IOException;
@@ -138,6 +139,8 @@ final class RelayClient {
             throw new UnknownHostException("the host name cannot be resolved");
         }
         tls.requireProtected(address);
+        SocketOwners.Listener listener =
+                settings.tls() == null ? SocketOwners.requireTrustedListener(address) : () -> {};
         var channel = network.newSocket();
         loop.register(channel).syncUninterruptibly();
         var unused = reply.addListener(done -> {
@@ -156,6 +159,12 @@ final class RelayClient {
         var unusedConnect = channel.connect(address).addListener(connected -> {
             if (!connected.isSuccess()) {
                 reply.tryFailure(connected.cause());
+                return;
+            }
+            try {
+                listener.requireUnchanged();
+            } catch (IOException e) {
+                reply.tryFailure(e);
             }
         });
     }

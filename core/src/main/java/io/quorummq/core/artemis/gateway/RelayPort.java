@@ -6,7 +6,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.core.thread.CauseChain;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +90,7 @@ final class RelayPort {
                     request.nodeId(),
                     request.acceptor());
             RelayResponse.UNKNOWN_ACCEPTOR.sendAndClose(channel);
-        } else {
+        } else if (mayRelay(channel, client, port.settings())) {
             port.settings().configureBuffers(channel);
             var connection = new PendingConnection(
                     channel,
@@ -100,6 +102,22 @@ final class RelayPort {
             channel.pipeline().addLast(connection);
             connection.spokeElsewhere();
             connection.identified(client);
+        }
+    }
+
+    /**
+     * Closes the connection if another local user makes claims about a client. Finding a caller's user reads all sockets,
+     * which is skipped for a client that any local user could be by connecting to the acceptor.
+     */
+    private boolean mayRelay(Channel channel, ClientIdentity client, AcceptorSettings acceptor) {
+        try {
+            if (settings.tls() == null && !(client.isPlainLoopback() && acceptor.isPlain())) {
+                SocketOwners.requireTrustedPeer(channel.localAddress(), channel.remoteAddress());
+            }
+            return true;
+        } catch (IOException e) {
+            drop(channel, String.valueOf(e.getMessage()));
+            return false;
         }
     }
 

@@ -19,10 +19,15 @@ public final class RelayWire {
 
     /** Sends the greeting, and returns the proof that a caller with the given cluster id would send next. */
     public static String greet(Socket socket, UUID clusterId) throws Exception {
+        return greet(socket, clusterId, socket.getPort());
+    }
+
+    /** Like {@link #greet(Socket, UUID)}, for a relay port behind a proxy. */
+    public static String greet(Socket socket, UUID clusterId, int port) throws Exception {
         write(socket, "QMQR\1" + NONCE);
         var challenge = read(socket, 49);
         assertThat(challenge).startsWith("C");
-        return proof(clusterId, NONCE + challenge.substring(1, 17) + "caller", socket.getPort());
+        return proof(clusterId, NONCE + challenge.substring(1, 17) + "caller", port);
     }
 
     /** Reads a greeting and sends a challenge that is valid for the given cluster and port. */

@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.engine.GatewayCluster;
 import io.quorummq.core.artemis.engine.RelayWire;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.testing.OtherUserProxy;
 import jakarta.jms.DeliveryMode;
 import java.io.DataInputStream;
 import java.nio.ByteBuffer;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the relay port of a cluster without node certificates, which only the secret cluster id protects. */
+/** Tests the relay port of a cluster without node certificates. */
 final class RelayPortTest {
     private GatewayCluster cluster;
     private int port;
@@ -177,6 +178,27 @@ final class RelayPortTest {
         for (var client : silent) {
             client.requireClosed();
             client.close();
+        }
+    }
+
+    @Test
+    void otherLocalUserThatKnowsTheClusterIdCannotForgeAClient() throws Exception {
+        var body = body("");
+        cluster.leader().route(Route.CLOSED);
+        try (var proxy = new OtherUserProxy(port);
+                var client = new GatewayClient(proxy.port())) {
+            var proof = RelayWire.greet(client.socket(), cluster.id(), port);
+
+            client.write(proof + header(body.length(), body)).requireClosed();
+        }
+    }
+
+    @Test
+    void nothingIsRelayedToAnotherLocalUser() throws Exception {
+        try (var proxy = new OtherUserProxy(port)) {
+            assertThat(TestEngine.now(cluster.follower().probe(HOST, proxy.port()))
+                            .orElseThrow())
+                    .contains("user " + OtherUserProxy.STRANGER);
         }
     }
 

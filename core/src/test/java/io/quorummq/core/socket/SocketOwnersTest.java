@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.socket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.quorummq.core.socket.SocketOwners.UntrustedUserException;
+import io.quorummq.testing.OtherUserProxy;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the check of local users against the socket tables of the running kernel. */
+final class SocketOwnersTest {
+    private static final InetAddress HOST = InetAddress.getLoopbackAddress();
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, false", "127.0.0.1, true", "0.0.0.0, false", "0.0.0.0, true"})
+    void ownSocketsAreTrusted(String host, boolean isOnlyIpv4) throws IOException {
+        try (var server =
+                isOnlyIpv4 ? ServerSocketChannel.open(StandardProtocolFamily.INET) : ServerSocketChannel.open()) {
+            var port = server.bind(new InetSocketAddress(host, 0)).socket().getLocalPort();
+            var listener = SocketOwners.requireTrustedListener(new InetSocketAddress(HOST, port));
+            try (var client = new Socket(HOST, port);
+                    var accepted = server.accept()) {
+                listener.requireUnchanged();
+                requireTrustedPeer(client);
+                requireTrustedPeer(accepted.socket());
+            }
+        }
+    }
+
+    @Test
+    void otherUserIsRejectedAtBothEnds() throws IOException {
+        try (var server = new ServerSocket(0, 0, HOST);
+                var proxy = new OtherUserProxy(server.getLocalPort());
+                var client = new Socket(HOST, proxy.port());
+                var accepted = server.accept()) {
+            for (var socket : new Socket[] {client, accepted}) {
+                assertThatIOException()
+                        .isThrownBy(() -> requireTrustedPeer(socket))
+                        .isInstanceOf(UntrustedUserException.class)
+                        .withMessageContaining("user " + OtherUserProxy.STRANGER);
+            }
+            assertThatIOException()
+                    .isThrownBy(() -> SocketOwners.requireTrustedListener(new InetSocketAddress(HOST, proxy.port())))
+                    .isInstanceOf(UntrustedUserException.class);
+        }
+    }
+
+    @Test
+    void closedSocketIsNotTakenForOneOfRoot() throws IOException {
+        try (var server = new ServerSocket(0, 0, HOST)) {
+            new Socket(HOST, server.getLocalPort()).close();
+            try (var accepted = server.accept()) {
+                assertThat(accepted.getInputStream().read()).isNegative();
+
+                assertThatIOException().isThrownBy(() -> requireTrustedPeer(accepted));
+            }
+        }
+    }
+
+    @Test
+    void listenerThatHasClosedProvesNothing() throws IOException {
+        SocketOwners.Listener listener;
+        try (var server = new ServerSocket(0, 0, HOST)) {
+            listener = SocketOwners.requireTrustedListener(new InetSocketAddress(HOST, server.getLocalPort()));
+        }
+
+        assertThatIOException().isThrownBy(listener::requireUnchanged);
+    }
+
+    @Test
+    void ownerOfTheInstanceIsTrusted(@TempDir Path directory) throws IOException {
+        var owner = OtherUserProxy.STRANGER + 1;
+        try (var server = new ServerSocket(0, 0, HOST);
+                var proxy = new OtherUserProxy(owner, 0, server.getLocalPort())) {
+            Files.setAttribute(directory, "unix:uid", owner);
+
+            SocketOwners.trustOwnerOf(directory);
+
+            SocketOwners.requireTrustedListener(new InetSocketAddress(HOST, proxy.port()))
+                    .requireUnchanged();
+        }
+    }
+
+    private static void requireTrustedPeer(Socket socket) throws IOException {
+        SocketOwners.requireTrustedPeer(socket.getLocalSocketAddress(), socket.getRemoteSocketAddress());
+    }
+}

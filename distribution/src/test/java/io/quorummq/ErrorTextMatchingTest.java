@@ -39,7 +39,7 @@ final class ErrorTextMatchingTest {
             Map.entry("LoginConfig", 1),
             Map.entry("NodeDisk", 1),
             Map.entry("SettledAckBatcher", 1),
-            Map.entry("SingleLineEventFactory", 3),
+            Map.entry("SingleLineEventFactory", 1),
             // Escaping, masking or translating words, which decides nothing.
             Map.entry("ActionErrors", 1),
             Map.entry("ErrorFrames", 1),

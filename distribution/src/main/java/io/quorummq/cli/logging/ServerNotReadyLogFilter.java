@@ -20,7 +20,6 @@ final class ServerNotReadyLogFilter extends AbstractFilter {
 
     @Override
     public Result filter(LogEvent event) {
-        var thrown = SingleLineEventFactory.originalThrown(event);
-        return CauseChain.contains(thrown, ServerNotReadyException.class) ? Result.DENY : Result.NEUTRAL;
+        return CauseChain.contains(event.getThrown(), ServerNotReadyException.class) ? Result.DENY : Result.NEUTRAL;
     }
 }

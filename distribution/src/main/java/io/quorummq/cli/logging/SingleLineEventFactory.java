@@ -2,24 +2,20 @@
 package io.quorummq.cli.logging;
 
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.replication.peer.ClusterIds;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.Marker;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.config.Property;
 import org.apache.logging.log4j.core.impl.DefaultLogEventFactory;
-import org.apache.logging.log4j.core.impl.Log4jLogEvent;
 import org.apache.logging.log4j.message.Message;
 import org.apache.logging.log4j.message.SimpleMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps every log message on one line of limited length, because libraries log the text of clients as it came, and shortens
- * the {@linkplain ClusterIds IDs of members}. It works with any layout, so also for an instance's existing logging
- * configuration. It is public only because Log4j creates it.
+ * Keeps every log message on one line of limited length, because libraries log the text of clients as it came. It works
+ * with any layout, so also for an instance's existing logging configuration. It is public only because Log4j creates it.
  */
 public final class SingleLineEventFactory extends DefaultLogEventFactory {
     private static final int OWN_CHARACTERS_MAX = 16_000;
@@ -27,10 +23,6 @@ public final class SingleLineEventFactory extends DefaultLogEventFactory {
 
     /** The code of the message in which Artemis lists all threads. */
     private static final String THREAD_DUMP = "AMQ222199";
-
-    /** The loggers whose UUIDs are members. Those of the others are mostly the names of queues, messages and connections. */
-    private static final Pattern RAFT_LOGGER = Pattern.compile("org\\.apache\\.ratis\\.|io\\.quorummq\\."
-            + "(replication\\.(?!artemis|archive|backup)|control\\.membership)");
 
     @Override
     public LogEvent createEvent(
@@ -55,11 +47,10 @@ public final class SingleLineEventFactory extends DefaultLogEventFactory {
             List<Property> properties,
             @Nullable Throwable thrown) {
         var text = String.valueOf(message.getFormattedMessage());
-        var shown = withoutMemberIds(logger, text);
         var line = text.startsWith(THREAD_DUMP)
-                ? shown
-                : escape(shown, logger.startsWith("io.quorummq") ? OWN_CHARACTERS_MAX : LIBRARY_CHARACTERS_MAX);
-        var event = super.createEvent(
+                ? text
+                : escape(text, logger.startsWith("io.quorummq") ? OWN_CHARACTERS_MAX : LIBRARY_CHARACTERS_MAX);
+        return super.createEvent(
                 logger,
                 marker,
                 caller,
@@ -67,25 +58,7 @@ public final class SingleLineEventFactory extends DefaultLogEventFactory {
                 level,
                 line.equals(text) ? message : new SimpleMessage(line),
                 properties,
-                thrown == null || isHarmless(logger, thrown, 0) ? thrown : new EscapedThrowable(logger, thrown, 0));
-        var thread = ClusterIds.shortenedIn(event.getThreadName());
-        return thread.equals(event.getThreadName())
-                ? event
-                : new Log4jLogEvent.Builder(event).setThreadName(thread).build();
-    }
-
-    /** Returns the exception that was logged, of which the event may have only a copy. */
-    static @Nullable Throwable originalThrown(LogEvent event) {
-        return event.getThrown() instanceof EscapedThrowable copy ? copy.original : event.getThrown();
-    }
-
-    private static String withoutMemberIds(String logger, String text) {
-        var quotesRatis = text.contains("org.apache.ratis.") || text.contains("@group-");
-        return quotesRatis || RAFT_LOGGER.matcher(logger).lookingAt() ? ClusterIds.shortenedIn(text) : text;
-    }
-
-    private static String describe(String logger, Throwable thrown) {
-        return escape(withoutMemberIds(logger, thrown.toString()), LIBRARY_CHARACTERS_MAX);
+                thrown == null || isHarmless(thrown, 0) ? thrown : new EscapedThrowable(thrown, 0));
     }
 
     private static String escape(String text, int charactersMax) {
@@ -93,11 +66,12 @@ public final class SingleLineEventFactory extends DefaultLogEventFactory {
         return LineSanitizer.of(start.replace("\r", "\\r").replace("\n", "\\n").replace('\t', ' '), charactersMax);
     }
 
-    private static boolean isHarmless(String logger, Throwable thrown, int depth) {
+    private static boolean isHarmless(Throwable thrown, int depth) {
+        var text = thrown.toString();
         return depth < EscapedThrowable.DEPTH_MAX
-                && thrown.toString().equals(describe(logger, thrown))
+                && text.equals(escape(text, LIBRARY_CHARACTERS_MAX))
                 && Stream.concat(Stream.ofNullable(thrown.getCause()), Stream.of(thrown.getSuppressed()))
-                        .allMatch(inner -> isHarmless(logger, inner, depth + 1));
+                        .allMatch(inner -> isHarmless(inner, depth + 1));
     }
 
     /** A copy with the same stack trace, whose message begins with the class of the original. */
@@ -107,14 +81,11 @@ public final class SingleLineEventFactory extends DefaultLogEventFactory {
         /** Also ends a chain of causes that forms a circle. */
         private static final int DEPTH_MAX = 12;
 
-        private final Throwable original;
-
-        EscapedThrowable(String logger, Throwable original, int depth) {
-            super(describe(logger, original));
-            this.original = original;
+        EscapedThrowable(Throwable original, int depth) {
+            super(escape(original.toString(), LIBRARY_CHARACTERS_MAX));
             setStackTrace(original.getStackTrace());
             if (original.getCause() != null && depth < DEPTH_MAX) {
-                initCause(new EscapedThrowable(logger, original.getCause(), depth + 1));
+                initCause(new EscapedThrowable(original.getCause(), depth + 1));
             }
         }
     }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.identity;
 
-import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.peer.NodeAddress;
 import java.util.UUID;
 
@@ -26,11 +25,5 @@ public record Member(UUID id, String label, String host, int port) {
 
     public String address() {
         return host.contains(":") ? "[" + host + "]:" + port : host + ":" + port;
-    }
-
-    /** Has only the part of the ID that may be shown. */
-    @Override
-    public String toString() {
-        return label + " (member " + ClusterIds.shortForm(id) + " at " + address() + ")";
     }
 }

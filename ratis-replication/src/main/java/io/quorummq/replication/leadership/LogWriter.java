@@ -3,7 +3,6 @@ package io.quorummq.replication.leadership;
 
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Threads;
-import io.quorummq.replication.peer.ClusterIds;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import io.quorummq.replication.store.FileOperation;
 import java.io.InterruptedIOException;
@@ -360,7 +359,7 @@ public final class LogWriter implements LeaderLog {
     }
 
     private void fence(String reason, @Nullable Throwable cause) {
-        var exception = new FencedException(ClusterIds.shortenedIn(reason), cause);
+        var exception = new FencedException(reason, cause);
         lock.lock();
         try {
             if (fenced != null) {

@@ -1,18 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
-import java.util.regex.Pattern;
-
-/**
- * Formats the IDs of clusters and members for logs, errors and reports. The whole IDs are secrets, because a peer port
- * without TLS accepts the calls of anyone who knows them.
- */
+/** Formats cluster IDs for logs, errors and reports. The whole ID is the key of the relay handshake, so it is not shown. */
 public final class ClusterIds {
     /** Enough to tell clusters apart. The names of scheduled backups have the same characters. */
     private static final int SHOWN_CHARACTERS = 8;
-
-    /** Matches a UUID unless it is part of a path. No file is named after a cluster or a member. */
-    private static final Pattern ID = Pattern.compile("(?<!/)(\\p{XDigit}{8})(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private ClusterIds() {}
 
@@ -20,10 +12,5 @@ public final class ClusterIds {
     public static String shortForm(Object id) {
         var text = id.toString();
         return text.substring(0, Math.min(SHOWN_CHARACTERS, text.length()));
-    }
-
-    /** Returns a text about Raft with the {@link #shortForm} of every ID. Ratis names members in all its messages and threads. */
-    public static String shortenedIn(String text) {
-        return ID.matcher(text).replaceAll("$1");
     }
 }

@@ -12,9 +12,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
 
@@ -28,8 +26,6 @@ import org.apache.ratis.util.ProtoUtils;
  *
  * <p>This relies on entries being in the log when {@code appendEntriesAsync} returns, which is true only while append composition is
  * disabled. A node does not start with it enabled. Ordinary appends wait for their fsync without holding the lock.
- *
- * <p>It also rejects the requests that could change a group of one member. They are forged, and Ratis would obey any sender.
  */
 final class GuardedServer {
     private final RaftServer server;
@@ -55,17 +51,13 @@ final class GuardedServer {
         return switch (method.getName()) {
             case "appendEntriesAsync" -> append((AppendEntriesRequestProto) arguments[0]);
             case "installSnapshot" -> notifySnapshot((InstallSnapshotRequestProto) arguments[0]);
-            case "requestVote" -> {
-                requireOtherSender(((RequestVoteRequestProto) arguments[0]).getServerRequest());
-                yield invokeExclusively(method, arguments);
-            }
-            case "startLeaderElection" -> invokeExclusively(method, arguments);
+            case "requestVote", "startLeaderElection" -> invokeExclusively(method, arguments);
             default -> invoke(method, arguments);
         };
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        var division = follower(request.getServerRequest());
+        var division = division(request.getServerRequest());
         if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
             // Ratis would reject the request too, but log an error.
             return CompletableFuture.failedFuture(new ServerNotReadyException(division.getMemberId() + " is closing"));
@@ -103,7 +95,7 @@ final class GuardedServer {
     }
 
     private InstallSnapshotReplyProto notifySnapshot(InstallSnapshotRequestProto notice) throws IOException {
-        var division = follower(notice.getServerRequest());
+        var division = division(notice.getServerRequest());
         lock.lock();
         try {
             return server.installSnapshot(RequestCorrections.withoutOutdatedConfiguration(division, notice));
@@ -112,27 +104,8 @@ final class GuardedServer {
         }
     }
 
-    /** Returns the recipient of a leader's request. A leader that is removing itself still has to reach the last member. */
-    private RaftServer.Division follower(RaftRpcRequestProto header) throws IOException {
-        var division = server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
-        var leader = division.getInfo().getLeaderId();
-        if ((leader == null || leader.equals(server.getId())) && isOnlyMember(division.getRaftConf())) {
-            throw new IOException("this node is the only member of its group, so it follows no leader");
-        }
-        return division;
-    }
-
-    private boolean isOnlyMember(RaftConfiguration members) {
-        return members.getPreviousPeers().isEmpty()
-                && members.getCurrentPeers().size() == 1
-                && members.getPeer(server.getId()) != null;
-    }
-
-    /** Ratis ignores candidates that are not members, but would step down for one that uses this node's own ID. */
-    private void requireOtherSender(RaftRpcRequestProto header) throws IOException {
-        if (header.getRequestorId().equals(server.getId().toByteString())) {
-            throw new IOException("the candidate has the ID of this node");
-        }
+    private RaftServer.Division division(RaftRpcRequestProto header) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
     }
 
     private Object invokeExclusively(Method method, Object[] arguments) throws Throwable {

@@ -2,11 +2,9 @@
 package io.quorummq.replication.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.RecordedLogOutcomes;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.NotSentException;
@@ -18,9 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -34,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class RaftPortTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final long FORGED_TERM = 1_000_000;
 
     @TempDir
     Path directory;
@@ -110,31 +105,6 @@ final class RaftPortTest {
                         .containsExactly(2);
                 node.raft.close();
             }
-        }
-    }
-
-    @Test
-    void singleNodeRejectsRaftRequestsThatHaveTheRightIds() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings());
-                var requests = new PeerRequests(cluster.form().leader())) {
-            var self = cluster.nodes.get(0).member;
-            var stranger = new Member(UUID.randomUUID(), "n2", self.host(), self.port());
-            var empty = ModelEntry.emptyLog(List.of(self));
-            var log = empty.append(FORGED_TERM);
-
-            for (var sender : List.of(self, stranger)) {
-                for (var transport : PeerRequests.Transport.values()) {
-                    var append = new PeerRequests.Append(sender, FORGED_TERM, empty, log, 0);
-                    assertThatIOException().isThrownBy(() -> requests.append(transport, append));
-                }
-                assertThatIOException().isThrownBy(() -> requests.notifySnapshot(sender, FORGED_TERM, 100, null));
-            }
-            assertThatIOException().isThrownBy(() -> requests.vote(self, FORGED_TERM, log));
-
-            // A removed member learns of its removal from this reply.
-            var reply = requests.vote(stranger, FORGED_TERM, log);
-            assertThat(reply.getServerReply().getSuccess()).isFalse();
-            assertThat(reply.getTerm()).isLessThan(FORGED_TERM);
         }
     }
 

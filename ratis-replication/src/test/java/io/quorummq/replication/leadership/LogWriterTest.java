@@ -197,17 +197,6 @@ final class LogWriterTest {
     }
 
     @Test
-    void errorThatClientsSeeHasNoWholeMemberId() throws Exception {
-        var failure = new IllegalStateException("0a1b2c3d-1111-2222-3333-444455556666 is not the leader");
-        nextReply = CompletableFuture.failedFuture(failure);
-
-        append(1);
-
-        await().untilAsserted(() -> assertThat(fenced).hasSize(1));
-        assertThat(fenced.get(0)).hasMessageEndingWith(": 0a1b2c3d is not the leader");
-    }
-
-    @Test
     void droppedEntryFencesWriter() throws Exception {
         append(1);
         awaitSent(1);

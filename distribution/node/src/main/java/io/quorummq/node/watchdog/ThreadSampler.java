@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.watchdog;
 
-import io.quorummq.replication.peer.ClusterIds;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -91,7 +90,7 @@ final class ThreadSampler implements JvmThreads {
         return threads.values().stream()
                 .filter(thread -> isWatched.test(thread) && StackFrames.isInProduct(thread))
                 .filter(thread -> waitsForever(thread, threads))
-                .map(thread -> ClusterIds.shortenedIn(thread.getThreadName()))
+                .map(ThreadInfo::getThreadName)
                 .sorted()
                 .toList();
     }
@@ -131,7 +130,7 @@ final class ThreadSampler implements JvmThreads {
             }
             text.append('\n');
         }
-        return ClusterIds.shortenedIn(text.toString());
+        return text.toString();
     }
 
     private static Map<Long, ThreadInfo> byId(@Nullable ThreadInfo[] threads) {

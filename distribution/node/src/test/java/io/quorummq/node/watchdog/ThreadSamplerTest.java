@@ -53,16 +53,6 @@ final class ThreadSamplerTest {
     }
 
     @Test
-    void dumpHasNoWholeMemberId() {
-        awaitWaiting(inEngine("0a1b2c3d-1111-2222-3333-444455556666-server-thread1", () -> {
-            new CountDownLatch(1).await();
-            return null;
-        }));
-
-        assertThat(sampler.dump()).contains("\"0a1b2c3d-server-thread1\" #");
-    }
-
-    @Test
     void threadThatComputesIsWorking() {
         inEngine("computing", () -> {
             while (!Thread.interrupted()) {

@@ -134,6 +134,12 @@ public interface FeatureLevel {
     /** The level at which the packet ids of MQTT's QoS 1 messages are stored. */
     int MQTT_PACKET_IDS = 7;
 
+    /** The level at which a shard that looks for a name tells the other which ranges it knows. */
+    int KNOWN_RANGES = 7;
+
+    /** The level at which a shard asks another whether the duplicate IDs of a transaction are known. */
+    int DUPLICATE_QUERY = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

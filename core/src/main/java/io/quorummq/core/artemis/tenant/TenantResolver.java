@@ -139,6 +139,11 @@ public final class TenantResolver {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Returns the tenants for which {@link #hasRanges(TenantName)} is true. */
+    public List<Tenant> sharedTenants() {
+        return List.copyOf(divided.values());
+    }
+
     /** Returns whether this shard shares any tenant with another shard. */
     public boolean hasRanges() {
         return !divided.isEmpty();

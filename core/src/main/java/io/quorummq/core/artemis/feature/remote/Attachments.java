@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.ActiveMQQueueMaxConsumerLimitReached;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** Keeps one proxy attached to the owners of its queue, through their failovers and splits. It is used on the feed's executor. */
@@ -67,7 +68,10 @@ final class Attachments {
 
     private CompletableFuture<Void> attach(QueueLocator.Placement place) {
         var attempts = place.shards().stream()
-                .map(shard -> client.shared().links().with(shard, owner -> attach(owner, place.ifMissing())))
+                .map(shard -> client.shared()
+                        .links()
+                        .with(shard, owner -> attach(owner, place.ifMissing()))
+                        .exceptionallyCompose(failure -> unlessMoved(shard, place.address(), failure)))
                 .toList();
         var result = new CompletableFuture<Void>();
         BackgroundTasks.whenDone(
@@ -97,6 +101,14 @@ final class Attachments {
                     result.complete(null);
                 }));
         return result;
+    }
+
+    /** Fails with the owner's error, unless a split has moved the queue since it was found. */
+    private <T> CompletableFuture<T> unlessMoved(int shard, SimpleString address, Throwable failure) {
+        var failed = CompletableFuture.<T>failedFuture(failure);
+        return FutureFailure.cause(failure) instanceof ActiveMQNonExistentQueueException
+                ? client.queues().confirmOwner(shard, address).thenCompose(confirmed -> failed)
+                : failed;
     }
 
     private CompletableFuture<Map.Entry<Attachment, QueueConfiguration>> attach(ProxyLink owner, String ifMissing) {

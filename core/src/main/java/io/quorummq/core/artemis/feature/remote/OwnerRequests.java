@@ -23,9 +23,14 @@ record OwnerRequests(RemoteContext context, OwnerSession client) {
         var name = SimpleString.of(arguments.get(0));
         switch (operation) {
             case QUERY_QUEUE -> {
-                return describeQueue(name);
+                var queue = describeQueue(name);
+                if (queue.isEmpty()) {
+                    KnownRanges.in(arguments).requireCurrent(context.owners());
+                }
+                return queue;
             }
             case QUERY_ADDRESS -> {
+                KnownRanges.in(arguments).requireCurrent(context.owners());
                 var address = session.getAddress(requireOwn(name));
                 return address == null
                         ? List.of()

@@ -186,8 +186,9 @@ final class OwnerSession implements SessionCallback {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // A new queue with the same name would be equal.
     public void disconnect(ServerConsumer consumer, String reason) {
-        if (context.server().locateQueue(consumer.getQueueName()) == null) {
+        if (context.server().locateQueue(consumer.getQueueName()) != consumer.getQueue()) {
             link.send(new Frame.QueueDeleted(consumer.getID()));
         } else {
             connection.disconnectClient(String.valueOf(reason));

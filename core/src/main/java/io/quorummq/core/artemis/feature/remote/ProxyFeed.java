@@ -54,6 +54,7 @@ final class ProxyFeed {
     private boolean isWatched;
     private boolean isStalled;
     private boolean hasReportedEnd;
+    private boolean isDeleted;
     private @Nullable RemoteConsumer consumer;
 
     ProxyFeed(RemoteClient client, ConsumerRequest request, ProxyQueue queue) {
@@ -84,6 +85,9 @@ final class ProxyFeed {
     void start(RemoteConsumer created) {
         execute(() -> {
             consumer = created;
+            if (isDeleted) {
+                reportDeletion();
+            }
             // A prompt that was pending has absorbed the later ones, and has run without a consumer.
             pump(false);
         });
@@ -263,8 +267,9 @@ final class ProxyFeed {
         execute(() -> attachments.onQueueDeleted(source));
     }
 
-    /** Tells the client that its consumer has ended together with its queue. */
+    /** Tells the client that its consumer has ended together with its queue, as soon as that consumer exists. */
     void reportDeletion() {
+        isDeleted = true;
         if (consumer != null && !consumer.isClosed()) {
             consumer.onQueueDeleted();
         }

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.memory.BoundedMap;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,20 +106,30 @@ final class QueueLocator {
         isThorough = waitsForAll;
     }
 
-    /** Asks all candidates at once, and completes with the first queue that is found. */
+    /**
+     * Asks all candidates at once, and completes with the first queue that is found. A shard that may have lost the queue in a
+     * split counts as silent.
+     */
     CompletableFuture<Search> search(SimpleString name) {
+        var ranges = KnownRanges.of(client); // They must not be newer than the choice of the candidates.
         var result = new CompletableFuture<Search>();
         var isFound = new AtomicBoolean();
         var silent = new ConcurrentSkipListSet<>(candidates(name));
         if (context.server().locateQueue(CompositeAddress.extractQueueName(name)) == null) {
             silent.remove(context.shard());
         }
-        var likely = shardsOf(addressOf(name));
+        var address = addressOf(name);
+        var likely = shardsOf(address);
         var responses = new ArrayList<CompletableFuture<?>>();
         for (var shard : List.copyOf(silent)) {
             var response = isThorough || likely.contains(shard)
-                    ? client.request(shard, Frame.Operation.QUERY_QUEUE, name.toString())
-                    : client.requestUnlessStalled(shard, Frame.Operation.QUERY_QUEUE, name.toString());
+                    ? client.request(shard, Frame.Operation.QUERY_QUEUE, ranges.after(name))
+                    : client.requestUnlessStalled(shard, Frame.Operation.QUERY_QUEUE, ranges.after(name));
+            if (ranges.values().isEmpty() && likely.contains(shard)) {
+                response = response.thenCompose(values -> values.isEmpty()
+                        ? confirmOwner(shard, address).thenApply(confirmed -> values)
+                        : CompletableFuture.completedFuture(values));
+            }
             responses.add(response.thenAccept(values -> {
                 silent.remove(shard);
                 RemoteQueue.parse(values).ifPresent(found -> {
@@ -140,6 +151,24 @@ final class QueueLocator {
                     result.complete(new Search(Optional.empty(), List.copyOf(silent)));
                 });
         return result;
+    }
+
+    /** Fails unless the shard still has the address. Names only move to new shards, so it also had it for all earlier requests. */
+    CompletableFuture<?> confirmOwner(int shard, SimpleString address) {
+        return client.request(shard, Frame.Operation.QUERY_ADDRESS, address.toString());
+    }
+
+    /** Returns the shards of an address. Those of a pattern confirm first that no split has added to them. */
+    CompletableFuture<List<Integer>> allShardsOf(SimpleString address) {
+        if (!context.server().getConfiguration().getWildcardConfiguration().isWild(address)) {
+            return CompletableFuture.completedFuture(shardsOf(address));
+        }
+        var arguments = KnownRanges.of(client).after(address);
+        var shards = shardsOf(address);
+        return Futures.allOf(shards.stream()
+                        .map(shard -> client.request(shard, Frame.Operation.QUERY_ADDRESS, arguments))
+                        .toList())
+                .thenApply(confirmed -> shards);
     }
 
     /** Works like {@link #search}, but fails if a shard that is known to be the queue's place does not respond. */
@@ -168,13 +197,13 @@ final class QueueLocator {
         return searchOwners(name).thenCompose(search -> {
             if (search.queue().isPresent()) {
                 var queue = search.queue().get().configuration();
-                var shards = shardsOf(queue.getAddress());
                 var missingPart = queue.setId(null)
                         .setAutoCreated(false)
                         .setAutoCreateAddress(true)
                         .toJSON();
-                return CompletableFuture.completedFuture(
-                        new Placement(queue.getAddress(), shards, shards.size() > 1 ? missingPart : ""));
+                return allShardsOf(queue.getAddress())
+                        .thenApply(shards ->
+                                new Placement(queue.getAddress(), shards, shards.size() > 1 ? missingPart : ""));
             }
             var address = CompositeAddress.extractAddressName(name);
             if (mayCreate && addressOf(name).equals(address)) {
@@ -187,7 +216,7 @@ final class QueueLocator {
                         && wanted.getName().equals(queue.getName())) {
                     queue.setRoutingType(wanted.getRoutingType()).setFilterString(wanted.getFilterString());
                 }
-                return CompletableFuture.completedFuture(new Placement(address, shardsOf(address), queue.toJSON()));
+                return allShardsOf(address).thenApply(shards -> new Placement(address, shards, queue.toJSON()));
             }
             return CompletableFuture.failedFuture(
                     search.silent().isEmpty()

@@ -11,7 +11,6 @@ import io.quorummq.core.thread.Poller;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -106,11 +105,19 @@ final class RemoteClient {
 
     /** Returns the shards that have names which the client can see, including this one. */
     List<Integer> visibleShards() {
-        var owners = context.owners();
-        var shards = CredentialSecurityManager.of(context.server()).isOperator(account)
-                ? owners.sharingShards()
-                : owners.withRanges(tenant()).map(Tenant::shards).orElse(Set.of());
-        return shards.isEmpty() ? List.of(context.shard()) : List.copyOf(shards);
+        var shards = visibleTenants().stream()
+                .flatMap(tenant -> tenant.shards().stream())
+                .distinct()
+                .sorted()
+                .toList();
+        return shards.isEmpty() ? List.of(context.shard()) : shards;
+    }
+
+    /** Returns the tenants that the client can see, and that this shard shares with others. */
+    List<Tenant> visibleTenants() {
+        return CredentialSecurityManager.of(context.server()).isOperator(account)
+                ? context.owners().sharedTenants()
+                : context.owners().withRanges(tenant()).stream().toList();
     }
 
     CompletableFuture<List<String>> request(int shard, Frame.Operation operation, String... arguments) {

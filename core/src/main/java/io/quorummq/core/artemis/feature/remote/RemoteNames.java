@@ -3,11 +3,9 @@ package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -30,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * and not the protocol's. The methods block until the owners have responded, because Artemis calls them synchronously.
  */
 public final class RemoteNames {
-    /** How long a core client waits to learn whether a queue exists. It may only want to send, which needs no other shard. */
-    private static final Duration PRODUCER_QUERY_MAX = Duration.ofSeconds(1);
-
     private final RemoteContext context;
     private final RemoteClient client;
     private final QueueLocator queues;
@@ -74,10 +69,10 @@ public final class RemoteNames {
     /** Looks for a queue that {@linkplain #mayBeRemote may be remote}. The result is empty if the local response applies. */
     public Optional<QueueQueryResult> queryQueue(SimpleString name) throws Exception {
         var unanswered = new QueueLocator.Search(Optional.empty(), List.of(context.shard()));
+        // A core client may only want to send, which works without the owner.
         var search = client.isCore()
-                ? client.block(client.afterDetachments(() -> queues.search(name))
-                        .exceptionally(failure -> unanswered)
-                        .completeOnTimeout(unanswered, PRODUCER_QUERY_MAX.toMillis(), TimeUnit.MILLISECONDS))
+                ? client.block(
+                        client.afterDetachments(() -> queues.search(name)).exceptionally(failure -> unanswered))
                 : client.await(() -> queues.isPlaced(name) ? queues.searchOwners(name) : queues.search(name));
         unconfirmed = search.silent().isEmpty() ? null : CompositeAddress.extractQueueName(name);
         isLastQueryIncomplete = !search.silent().isEmpty();
@@ -209,9 +204,9 @@ public final class RemoteNames {
         // The queue may exist if an attempt has failed, or if the client was told too early that it does not.
         var mayExist = new AtomicBoolean(queue.getName().equals(unconfirmed));
         awaitEarlierSends(queue.getAddress());
-        client.await(() -> {
+        client.await(() -> queues.allShardsOf(queue.getAddress()).thenCompose(shards -> {
             var arguments = new String[] {queue.toJSON(), Boolean.toString(mayExist.getAndSet(true))};
-            return Futures.allOf(queues.shardsOf(queue.getAddress()).stream()
+            return Futures.allOf(shards.stream()
                     .map(shard -> client.shared()
                             .links()
                             .with(
@@ -223,7 +218,7 @@ public final class RemoteNames {
                                                 }
                                             })))
                     .toList());
-        });
+        }));
         queues.remember(queue);
         var created = new ProxyQueue(
                 client, new ConsumerRequest(0, queue.getName(), null, 0, false, false, null, false, false));
@@ -232,15 +227,14 @@ public final class RemoteNames {
     }
 
     /**
-     * Creates a queue with the parameters in a JMS destination's name, if that is allowed and its owner responds quickly. Failures
+     * Creates a queue with the parameters in a JMS destination's name, if that is allowed and its owner is available. Failures
      * are ignored, because a producer does not depend on the owner.
      */
     public void tryAutoCreate(QueueConfiguration queue) throws Exception {
         var shards = queues.shardsOf(queue.getAddress());
         if (shards.size() == 1 && settingsOf(queue.getAddress()).isAutoCreateQueues()) {
             client.block(client.request(shards.get(0), Frame.Operation.CREATE_QUEUE, queue.toJSON(), "true")
-                    .exceptionally(ignored -> List.of())
-                    .completeOnTimeout(List.of(), PRODUCER_QUERY_MAX.toMillis(), TimeUnit.MILLISECONDS));
+                    .exceptionally(ignored -> List.of()));
         }
     }
 
@@ -255,7 +249,7 @@ public final class RemoteNames {
         awaitEarlierSends(address);
         client.await(() -> Futures.allOf(queues.shardsOf(address).stream()
                 .map(shard -> client.request(shard, operation, name.toString())
-                        .exceptionallyCompose(failure -> ignoreIfGone(shard, name, failure)))
+                        .exceptionallyCompose(failure -> ignoreIfGone(shard, address, name, failure)))
                 .toList()));
         queues.forget(name);
         client.shared().links().forgetTemporaryQueue(client, CompositeAddress.extractQueueName(name));
@@ -265,13 +259,15 @@ public final class RemoteNames {
      * Ignores the failure to delete a queue that an earlier attempt has deleted, or a part of a wildcard that was never created. The
      * owner is asked, because unsubscribing from a queue that is no subscription fails with the same type of error.
      */
-    private CompletableFuture<List<String>> ignoreIfGone(int shard, SimpleString queue, Throwable failure) {
+    private CompletableFuture<List<String>> ignoreIfGone(
+            int shard, SimpleString address, SimpleString queue, Throwable failure) {
         var failed = CompletableFuture.<List<String>>failedFuture(failure);
         if (!(FutureFailure.cause(failure) instanceof ActiveMQNonExistentQueueException)) {
             return failed;
         }
         return client.request(shard, Frame.Operation.QUERY_QUEUE, queue.toString())
-                .thenCompose(found -> found.isEmpty() ? CompletableFuture.completedFuture(found) : failed);
+                .thenCompose(found ->
+                        found.isEmpty() ? queues.confirmOwner(shard, address).thenApply(confirmed -> found) : failed);
     }
 
     /** Corrects the routing type of a subscription that the client consumes. */
@@ -308,9 +304,11 @@ public final class RemoteNames {
     /** Works like {@link MqttShards#request} for this client, and returns the values of all responses. */
     public List<String> requestMqtt(List<Integer> shards, SimpleString address, List<String> request) throws Exception {
         var arguments = MqttShards.arguments(address, request).toArray(String[]::new);
-        var responses = client.await(() -> Futures.allOf(shards.stream()
-                .map(shard -> client.request(shard, Frame.Operation.MQTT, arguments))
-                .toList()));
+        // The owners of an address can change between two attempts.
+        var responses = client.await(() -> Futures.allOf((address.isEmpty() ? shards : queues.shardsOf(address))
+                .stream()
+                        .map(shard -> client.request(shard, Frame.Operation.MQTT, arguments))
+                        .toList()));
         return responses.stream().flatMap(List::stream).toList();
     }
 

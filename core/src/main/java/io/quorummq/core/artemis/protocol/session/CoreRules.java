@@ -12,6 +12,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQQueueExistsException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
@@ -22,7 +23,24 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
     /** The client would create a temporary queue that it cannot find, in order to send to it. */
     @Override
     public Optional<QueueQueryResult> substituteQueue(SimpleString name) {
-        return session.remote().flatMap(others -> others.queryTemporary(name));
+        return session.remote().flatMap(others -> others.queryTemporary(name)).or(() -> withoutFallback(name));
+    }
+
+    /**
+     * Reports a missing queue as usable, so that its producers and consumers are rejected. Otherwise the JMS client would silently
+     * create and use a queue with the prefix of Artemis 1.x.
+     */
+    private Optional<QueueQueryResult> withoutFallback(SimpleString name) {
+        var settings = server.getAddressSettingsRepository();
+        var own = settings.getMatch(name.toString());
+        if (own.isAutoCreateQueues() || !DeletionRules.isJmsSession(server, session)) {
+            return Optional.empty();
+        }
+        var fallback = PacketImpl.OLD_QUEUE_PREFIX.concat(name);
+        return server.locateQueue(fallback) == null
+                        && settings.getMatch(fallback.toString()).isAutoCreateQueues()
+                ? Optional.of(RemoteQueries.missingQueue(name, own))
+                : Optional.empty();
     }
 
     /** The client would create a missing temporary queue, or report it without the reason. A producer must learn of a

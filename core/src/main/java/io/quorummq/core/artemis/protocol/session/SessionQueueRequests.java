@@ -37,9 +37,13 @@ record SessionQueueRequests(
         }
         var local = localQuery.of(own);
         if (queue instanceof Remote remote) {
-            return remote.owners().queryQueue(own).orElse(local);
+            var found = remote.owners().queryQueue(own);
+            if (found.isPresent()) {
+                return found.get();
+            }
+        } else {
+            names.remote().ifPresent(RemoteNames::forgetLastQuery);
         }
-        names.remote().ifPresent(RemoteNames::forgetLastQuery);
         return local.isExists()
                 ? local
                 : session.shardRules().protocol().substituteQueue(own).orElse(local);

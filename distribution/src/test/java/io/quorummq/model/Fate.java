@@ -51,10 +51,14 @@ enum Fate {
     }
 
     private static Row betweenShards(Scenario scenario) {
-        if (scenario.endsWith(Feature.MOVE)) {
-            return new Row(KEPT, WAITING, STORED, WAITING);
+        if (scenario.links().isEmpty()) {
+            return new Row(DEAD, DROPPED, DROPPED, DROPPED);
         }
-        return new Row(DEAD, WAITING, scenario.endsWith(Feature.DIVERT) ? DROPPED : DEAD, WAITING);
+        return switch (scenario.lastLink().orElseThrow()) {
+            case DIVERT, TOPIC -> withinShard(scenario);
+            case MOVE -> new Row(KEPT, WAITING, STORED, WAITING);
+            default -> new Row(DEAD, WAITING, DEAD, WAITING);
+        };
     }
 
     private record Row(Fate ifMissing, Fate ifDisabled, Fate ifFiltered, Fate ifFull) {}

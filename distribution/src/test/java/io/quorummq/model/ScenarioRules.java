@@ -3,9 +3,7 @@ package io.quorummq.model;
 
 import static io.quorummq.model.Feature.AUTOMATIC_TARGET;
 import static io.quorummq.model.Feature.DEAD_LETTER;
-import static io.quorummq.model.Feature.DISABLED_TARGET;
 import static io.quorummq.model.Feature.DIVERT;
-import static io.quorummq.model.Feature.DROPPING_TARGET;
 import static io.quorummq.model.Feature.DUPLICATE_ID;
 import static io.quorummq.model.Feature.EXPIRY;
 import static io.quorummq.model.Feature.FULL_QUEUE;
@@ -107,13 +105,8 @@ record ScenarioRules(Round round, Scenario scenario) {
         if (scenario.links().isEmpty()) {
             return true;
         }
-        // Copies that wait in an outbox would also prevent the split for all other scenarios.
-        var stallsSplit = scenario.lastZones().equals("cb")
-                && scenario.endsWith(DIVERT, TOPIC)
-                && scenario.has(DISABLED_TARGET, DROPPING_TARGET);
         var separated = round.recreatesTenant() ? Set.of("ac", "ca", "bc", "cb") : Set.of("ac", "ca");
-        return !round.disruptions().contains(Disruption.SPLIT)
-                || !(stallsSplit || separated.contains(scenario.lastZones()));
+        return !round.disruptions().contains(Disruption.SPLIT) || !separated.contains(scenario.lastZones());
     }
 
     private boolean canSend() {

@@ -151,10 +151,10 @@ final class BatchDelivery {
     private void requireCapacity(Envelope envelope, DestinationResolver.Destination destination) throws Exception {
         var queue = destination.queue();
         var pages = server.getPagingManager().getPageStore(CompositeAddress.extractAddressName(destination.address()));
-        if (queue != null && !queue.isEnabled()) {
-            throw NotStoredException.temporary("queue " + queue.getName() + " is disabled");
-        }
-        if (queue != null || envelope.isDeadLetter()) {
+        if (envelope.hasLeftQueue()) {
+            if (queue != null && !queue.isEnabled()) {
+                throw NotStoredException.temporary("queue " + queue.getName() + " is disabled");
+            }
             requireNotDropping(destination.address());
         }
         if (pages != null && pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.FAIL && pages.isFull()) {
@@ -172,7 +172,7 @@ final class BatchDelivery {
                             destination.address(),
                             queue,
                             pages,
-                            rulesOf(queue),
+                            rulesOf(envelope, queue),
                             routed + 1,
                             List.of(),
                             isDelayed,
@@ -197,8 +197,11 @@ final class BatchDelivery {
         }
     }
 
-    private static @Nullable SendRules rulesOf(@Nullable Queue queue) {
-        return queue instanceof GateQueue gate ? ClientSend.rulesOf(gate).orElse(null) : null;
+    /** A divert's copy is exempt from the limits of its queue, as on one shard. */
+    private static @Nullable SendRules rulesOf(Envelope envelope, @Nullable Queue queue) {
+        return envelope.mode() != ForwardMode.BROKER && queue instanceof GateQueue gate
+                ? ClientSend.rulesOf(gate).orElse(null)
+                : null;
     }
 
     private RoutingOutcome store(Envelope envelope, DestinationResolver.Destination destination, Message message)
@@ -215,7 +218,7 @@ final class BatchDelivery {
             return RoutingOutcome.Accepted.DUPLICATE;
         }
         if (!envelope.isDeadLetter()) {
-            applyRules(destination, message);
+            applyRules(envelope, destination, message);
         }
         if (dueMillis(envelope) != envelope.dueMillis()) {
             message.setScheduledDeliveryTime(dueMillis(envelope));
@@ -249,9 +252,10 @@ final class BatchDelivery {
                 || duplicateIds.contains(new DuplicateId(address, ByteBuffer.wrap(id)));
     }
 
-    private void applyRules(DestinationResolver.Destination destination, Message message) throws Exception {
+    private void applyRules(Envelope envelope, DestinationResolver.Destination destination, Message message)
+            throws Exception {
         var queue = destination.queue();
-        var rules = rulesOf(queue);
+        var rules = rulesOf(envelope, queue);
         try {
             if (rules != null) {
                 BodySizeRule.check(rules, message);

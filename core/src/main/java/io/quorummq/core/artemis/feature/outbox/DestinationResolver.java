@@ -69,7 +69,19 @@ record DestinationResolver(
     private Destination resolve(Request request) throws Exception {
         var address = request.address();
         var known = server.getAddressInfo(CompositeAddress.extractAddressName(address));
+        if (known == null
+                && request.mark().mode() == ForwardMode.MQTT
+                && !settingsOf(address).isAutoCreateAddresses()) {
+            return at(address, RoutingType.MULTICAST); // Wildcard subscribers need no address.
+        }
         var routing = routingOf(request, known);
+        if (known != null
+                && routing == RoutingType.MULTICAST
+                && request.mark().mode() == ForwardMode.CLIENT
+                && !known.getRoutingTypes().contains(routing)
+                && !settingsOf(address).isAutoCreateAddresses()) {
+            throw NotStoredException.permanent("the topic does not exist");
+        }
         var needsQueue = CompositeAddress.isFullyQualified(address)
                 ? server.locateQueue(CompositeAddress.extractQueueName(address)) == null
                 : routing == RoutingType.ANYCAST && !hasQueue(address);

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.outbox;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.RelativeDelay;
+import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -64,7 +65,7 @@ record Envelope(
         return new Envelope(
                 mark,
                 isClient ? qualified(context.getAddress(message), message) : context.getAddress(message),
-                new Routing(context.getRoutingType(), !isClient || message.getRoutingType() != null),
+                new Routing(context.getRoutingType(), !isClient || RoutingTypes.isStated(message)),
                 context.isDuplicateDetection() && !isDeadLetter,
                 MessageMapper.dueMillis(message),
                 RelativeDelay.isScheduled(message),
@@ -112,6 +113,11 @@ record Envelope(
     /** Returns whether the message was removed from another queue as a dead letter, so that it must not be dropped. */
     boolean isDeadLetter() {
         return mode() == ForwardMode.UNDELIVERABLE || (mode() == ForwardMode.BROKER && !deadLetterOf.isEmpty());
+    }
+
+    /** Returns whether the message would have stayed in its former queue if no queue of that shard had stored it. */
+    boolean hasLeftQueue() {
+        return mode() == ForwardMode.MOVE || mode() == ForwardMode.UNDELIVERABLE || !deadLetterOf.isEmpty();
     }
 
     int estimatedBytes() {

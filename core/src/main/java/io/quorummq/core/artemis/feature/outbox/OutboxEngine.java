@@ -46,6 +46,7 @@ public final class OutboxEngine implements SendStep.Provider {
     private final BatchReceiver receiver;
     private final RemoteRouting routing;
     private final TargetDescriber targets;
+    private final DuplicateSendHandler repeatedSends;
     private final long messageBytesMax;
     private final AtomicBoolean isSweeping = new AtomicBoolean();
     private volatile @Nullable Executor receiving;
@@ -67,6 +68,7 @@ public final class OutboxEngine implements SendStep.Provider {
             long queuesMax) {
         this.server = server;
         this.context = context;
+        this.repeatedSends = repeatedSends;
         var owners = tenants.owners();
         this.pause = new ForwardingPause(() -> server.getStorageManager().generateID(), System::nanoTime);
         this.channel = new ForwardingChannel(owners, pause, context.clock());
@@ -165,6 +167,19 @@ public final class OutboxEngine implements SendStep.Provider {
     /** Describes a name of this shard for the producers of another one. */
     public SendTarget describe(SendTarget.Key key) throws Exception {
         return targets.describe(key);
+    }
+
+    public void onDuplicateId(DuplicateIdListener listener) {
+        routing.onDuplicateId(listener);
+    }
+
+    /** Returns whether a message with the duplicate ID is durable at an address of this shard. */
+    public boolean hasStored(SimpleString address, byte[] id) {
+        // An ID is in the cache before its message is durable, and leaves the cache again if the write fails.
+        return server.getAddressInfo(address) != null
+                && repeatedSends.ids(address).contains(id)
+                && !repeatedSends.isPending(address, id)
+                && repeatedSends.ids(address).contains(id);
     }
 
     /** Returns the size of the largest message that may pass between shards. */

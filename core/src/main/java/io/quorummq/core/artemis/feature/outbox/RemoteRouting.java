@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.routing.Routing;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.artemis.queue.send.SendTransaction;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.tenant.TenantAdmissions;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -58,6 +59,7 @@ final class RemoteRouting implements SendStep {
     private final InstantSource clock;
     private final FeatureLevel level;
     private volatile boolean isInstalled;
+    private volatile DuplicateIdListener duplicateIds = (session, tx, address, id) -> {};
 
     RemoteRouting(
             ActiveMQServer server,
@@ -73,6 +75,10 @@ final class RemoteRouting implements SendStep {
         this.messageBytesMax = messageBytesMax;
         this.clock = clock;
         this.level = level;
+    }
+
+    void onDuplicateId(DuplicateIdListener listener) {
+        duplicateIds = listener;
     }
 
     /** A dead letter has grown by its headers, and may have been sent without passing an outbox. */
@@ -122,6 +128,12 @@ final class RemoteRouting implements SendStep {
             var mode =
                     session.getRemotingConnection() instanceof MQTTConnection ? ForwardMode.MQTT : ForwardMode.CLIENT;
             mode.applyTo(message, CredentialSecurityManager.accountOf(session));
+            if (tx != null && SendTransaction.includesSend(session, tx)) {
+                var id = message.getDuplicateIDBytes();
+                if (id != null) {
+                    duplicateIds.onSend(session, tx, CompositeAddress.extractAddressName(address), id);
+                }
+            }
         }
     }
 

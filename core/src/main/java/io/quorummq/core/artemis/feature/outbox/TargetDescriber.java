@@ -29,8 +29,7 @@ record TargetDescriber(ActiveMQServer server, EngineContext context, Destination
             destination = destinations.preview(key);
         } catch (NotStoredException e) {
             var state = e.isDenial() ? State.DENIED : State.MISSING;
-            // An MQTT publisher is not told of a missing topic on its own shard either.
-            return e.isPermanent() && (e.isDenial() || !key.isMqtt())
+            return e.isPermanent()
                     ? new SendTarget(
                             state,
                             "cannot send to " + key.address() + ": " + e.reason(),

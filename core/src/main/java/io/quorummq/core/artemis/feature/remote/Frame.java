@@ -24,8 +24,9 @@ sealed interface Frame {
         DESCRIBE_TARGET,
         FIND_CLIENT_ID,
         SEND_CHECK_BACKS,
-        /** Needs feature level 7, and is sent for NO_CLIENT. */
-        MEASURE_BACKLOG
+        // These need feature level 7, and are sent for NO_CLIENT.
+        MEASURE_BACKLOG,
+        FIND_DUPLICATE
     }
 
     /** The client of a request that needs no session, and that {@link OwnerQueries} answers. */

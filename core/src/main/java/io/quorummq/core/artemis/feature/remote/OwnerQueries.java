@@ -13,6 +13,7 @@ record OwnerQueries(RemoteContext context) {
             case FIND_CLIENT_ID -> ClientIds.answer(context.server(), arguments);
             case SEND_CHECK_BACKS -> RemoteCheckBacks.answer(context, arguments);
             case MEASURE_BACKLOG -> measureBacklog(arguments.get(0));
+            case FIND_DUPLICATE -> RemoteDuplicates.answer(context, arguments);
             default -> throw new IllegalArgumentException("unexpected operation " + operation);
         };
     }

@@ -43,6 +43,7 @@ public final class RemoteEngine implements EnginePart {
     private final RemoteClient.Shared shared;
     private final RemoteReplies replies;
     private final RemoteTargets targets;
+    private final RemoteDuplicates duplicates;
     private final Map<Integer, OwnerLink> served = new ConcurrentHashMap<>();
     private final Map<ClientKey, RemoteNames> clients = new ConcurrentHashMap<>();
     private final AtomicBoolean isChecking = new AtomicBoolean();
@@ -69,6 +70,7 @@ public final class RemoteEngine implements EnginePart {
                 new TransitFiles(
                         transitDirectory, () -> server.getStorageManager().generateID()));
         this.targets = new RemoteTargets(context, shared.links());
+        this.duplicates = new RemoteDuplicates(context, targets);
         this.replies = new RemoteReplies(context, new ReplyWindow(context, bytes / REPLY_PARTS));
     }
 
@@ -90,6 +92,9 @@ public final class RemoteEngine implements EnginePart {
     @Override
     public void start() {
         branches.heuristics().load();
+        context.outboxes()
+                .onDuplicateId((session, tx, address, id) ->
+                        namesOf(session).ifPresent(names -> duplicates.add(names.client(), tx, address, id)));
         isStarted = true;
         if (!branches.isEmpty()
                 || !decisions.isEmpty()

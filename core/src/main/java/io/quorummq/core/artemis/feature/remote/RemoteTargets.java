@@ -11,23 +11,27 @@ import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Poller;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects the sends that the owner of a name would reject, by a recent copy of its rules. Only a copy that was fetched for
- * the send itself can reject it. While the owner does not respond, every send passes and waits in its outbox.
+ * the send itself can reject it. A send waits for a slow owner. While the owner has no link, every send passes and
+ * waits in its outbox.
  */
 final class RemoteTargets {
     private static final int REMEMBERED_MAX = 10_000;
@@ -36,7 +40,10 @@ final class RemoteTargets {
     /** A send that finds a copy of this age has it replaced in the background. */
     private static final Duration REFRESH_AGE = Duration.ofMillis(500);
 
-    private static final Duration RESPONSE_MAX = Duration.ofMillis(750);
+    /** Longer than it takes to lose a link. It applies only to an owner that accepts requests and never responds. */
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(9);
+
+    private static final Duration FORWARDING_MAX = Duration.ofSeconds(5);
 
     private final RemoteContext context;
     private final ProxyLinks links;
@@ -46,9 +53,16 @@ final class RemoteTargets {
     /**
      * The owner's answer.
      *
-     * @param pending the most messages of this shard that its count may lack
+     * @param admitted counts the messages that have passed the check, and is shared with the later copies
+     * @param arrived how many of those had left this shard when the owner was asked
      */
-    private record Copy(SendTarget target, long receivedNanos, AtomicLong pending, AtomicBoolean isRefreshing) {
+    private record Copy(
+            SendTarget target, long receivedNanos, AtomicLong admitted, long arrived, AtomicBoolean isRefreshing) {
+        /** Returns the most messages of this shard that the owner's count may lack. */
+        long pending() {
+            return admitted.get() - arrived;
+        }
+
         boolean isOlderThan(Duration age) {
             return Poller.SYSTEM.since(receivedNanos).compareTo(age) >= 0;
         }
@@ -65,21 +79,21 @@ final class RemoteTargets {
             return;
         }
         var copy = recent(key);
-        if (copy == null || rejection(copy.target(), copy.pending().get(), message) != null) {
+        if (copy == null || rejection(copy.target(), copy.pending(), message) != null) {
             copy = client.block(fetch(key));
         }
-        var rejection = rejection(copy.target(), copy.pending().get(), message);
+        var rejection = rejection(copy.target(), copy.pending(), message);
         if (rejection != null && rejection(copy.target(), 0, message) == null) {
             // A batch that is on its way counts both here and there.
-            client.block(client.earlierSends(CompositeAddress.extractAddressName(key.address())));
+            client.block(forwarded(CompositeAddress.extractAddressName(key.address())));
             copy = client.block(fetch(key));
-            rejection = rejection(copy.target(), copy.pending().get(), message);
+            rejection = rejection(copy.target(), copy.pending(), message);
         }
         if (rejection != null) {
             throw rejection;
         }
         if (message != null) {
-            copy.pending().incrementAndGet();
+            copy.admitted().incrementAndGet();
         }
     }
 
@@ -104,8 +118,9 @@ final class RemoteTargets {
         if (copy != null && copy.target().takesHalfMessages()) {
             return true;
         }
-        var target = SendTarget.parse(client.await(
-                () -> links.with(shardOf(key), owner -> owner.query(Frame.Operation.DESCRIBE_TARGET, key.values()))));
+        var target = SendTarget.parse(client.await(() -> links.with(
+                context.owners().shardOf(key.address().toString()),
+                owner -> owner.query(Frame.Operation.DESCRIBE_TARGET, key.values()))));
         return target.takesHalfMessages();
     }
 
@@ -127,23 +142,33 @@ final class RemoteTargets {
     private CompletableFuture<Copy> fetch(SendTarget.Key key) {
         var address = CompositeAddress.extractAddressName(key.address()).toString();
         var earlier = copies.get(key);
-        var admitted = earlier == null ? new AtomicLong() : earlier.pending();
-        var notWaiting = admitted.get() - context.outboxes().control().count(address);
-        return links.withUnlessStalled(
-                        shardOf(key), owner -> owner.query(Frame.Operation.DESCRIBE_TARGET, key.values()))
-                .thenApply(SendTarget::parse)
-                .exceptionally(unavailable -> SendTarget.UNKNOWN)
-                .completeOnTimeout(SendTarget.UNKNOWN, RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(target -> {
-                    var pending = new AtomicLong(admitted.get() - notWaiting);
-                    var copy = new Copy(target, System.nanoTime(), pending, new AtomicBoolean());
-                    copies.put(key, copy);
-                    return copy;
-                });
+        var admitted = earlier == null ? new AtomicLong() : earlier.admitted();
+        var arrived = admitted.get() - context.outboxes().control().count(address);
+        return ask(key.address(), Frame.Operation.DESCRIBE_TARGET, key.values()).thenApply(answer -> {
+            var target = answer.map(SendTarget::parse).orElse(SendTarget.UNKNOWN);
+            var copy = new Copy(target, System.nanoTime(), admitted, arrived, new AtomicBoolean());
+            copies.put(key, copy);
+            return copy;
+        });
     }
 
-    private int shardOf(SendTarget.Key key) {
-        return context.owners().shardOf(key.address().toString());
+    /**
+     * Asks the owner of an address, and completes with an empty result if it is unavailable. The first link may have led to a
+     * former leader, so only the loss of a second one shows that.
+     */
+    CompletableFuture<Optional<List<String>>> ask(
+            SimpleString address, Frame.Operation operation, List<String> arguments) {
+        Supplier<CompletableFuture<List<String>>> attempt = () ->
+                links.with(context.owners().shardOf(address.toString()), owner -> owner.query(operation, arguments));
+        return attempt.get()
+                .exceptionallyCompose(lost -> attempt.get())
+                .handle((answer, unavailable) -> Optional.ofNullable(answer))
+                .completeOnTimeout(Optional.empty(), RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Completes when the messages that wait for an address have reached its owner, or its outbox counts as stalled. */
+    CompletableFuture<Void> forwarded(SimpleString address) {
+        return context.outboxes().control().forwarded(address.toString(), FORWARDING_MAX);
     }
 
     private static boolean isMissing(SendTarget target) {

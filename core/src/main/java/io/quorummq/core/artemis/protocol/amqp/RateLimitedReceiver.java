@@ -174,8 +174,13 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
         lastBytes = message.getWholeMessageSize();
         try {
             var decided = super.deduceRoutingType(message);
-            if (decided != message.getRoutingType()) {
+            if (decided == message.getRoutingType()) {
+                return decided;
+            }
+            if (getExplicitRoutingType() != null) {
                 RoutingTypes.decide(message, decided);
+            } else {
+                RoutingTypes.assume(message, decided);
             }
             return decided;
         } catch (RuntimeException malformed) {

@@ -76,7 +76,7 @@ final class RemoteTargetCheck {
         return session;
     }
 
-    /** Blocks until the other shard has responded or is late. */
+    /** Blocks until the other shard has responded or is unavailable. */
     void ask() throws Exception {
         try {
             question.run();

@@ -172,7 +172,7 @@ record SessionSendRules(
             if (others != null) {
                 var prefix = session.getRoutingTypeFromPrefix(address == null ? named : address, null);
                 var destination = others.sends()
-                        .to(own, prefix == null ? routing : prefix, prefix != null || message.getRoutingType() != null);
+                        .to(own, prefix == null ? routing : prefix, prefix != null || RoutingTypes.isStated(message));
                 return admitRemote(tx, others.sends(), destination, message, isHalf)
                         ? Optional.of(named)
                         : Optional.empty();

@@ -24,8 +24,8 @@ public enum Origin {
     HTTP(Source.PRODUCER, REJECT, REJECT, REJECT, DROP),
     /** A half message that is being committed. */
     HALF_MESSAGE(Source.PRODUCER, REJECT, REJECT, REJECT, REJECT),
-    /** A client's send that another shard has confirmed. */
-    FORWARDED(Source.PRODUCER, DEAD_LETTER, DEAD_LETTER, DEAD_LETTER, DROP),
+    /** A client's send that another shard has confirmed. Placement must not change its result. */
+    FORWARDED(CLIENT),
     /** A message that core federation has fetched from another broker. */
     FEDERATION(Source.PRODUCER, DEAD_LETTER, DEAD_LETTER, DEAD_LETTER, DROP),
     /** The copy that a divert makes. */
@@ -73,6 +73,10 @@ public enum Origin {
         this.ifDisabled = ifDisabled;
         this.ifFiltered = ifFiltered;
         this.ifFull = ifFull;
+    }
+
+    Origin(Origin same) {
+        this(same.source, same.ifMissing, same.ifDisabled, same.ifFiltered, same.ifFull);
     }
 
     public Source source() {

@@ -100,7 +100,7 @@ record QueueSelection(ActiveMQServer server, TargetInspector targets, UnstoredMe
     /** Keeps a dead letter or an expired message that has an automatic queue out of the general queue of the address. */
     private static void preferAutomaticQueue(Routing routing) {
         var context = routing.context;
-        if (context.getQueueCount() < 2 || !(routing.leavesQueue() || routing.origin == Origin.FORWARDED)) {
+        if (context.getQueueCount() < 2 || !routing.leavesQueue()) {
             return;
         }
         var queues = MessageRouter.queuesOf(context);

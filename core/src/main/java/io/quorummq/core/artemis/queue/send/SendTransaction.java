@@ -14,7 +14,7 @@ public final class SendTransaction {
     private SendTransaction() {}
 
     /** Returns whether the send is part of the transaction. */
-    static boolean includesSend(ServerSession session, @Nullable Transaction tx) {
+    public static boolean includesSend(ServerSession session, @Nullable Transaction tx) {
         return tx != null && !(session instanceof CommitMode mode && mode.commitsEachSend());
     }
 

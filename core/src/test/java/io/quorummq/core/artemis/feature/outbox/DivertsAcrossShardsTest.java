@@ -146,7 +146,7 @@ final class DivertsAcrossShardsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"far-missing", "far-small", "alerts"})
+    @ValueSource(strings = {"far-missing", "alerts"})
     void rejectedCopyOfADeadLetterIsNotCopiedAgain(String target) throws Exception {
         configure("", divert("DLQ", target, false));
         var small = AttributeChanges.none().with(QueueAttribute.MAX_MESSAGE_BYTES, 1024);

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,6 +49,7 @@ final class RemoteSendsTest {
                 directory,
                 home -> TestEngine.withBrokerXml(home, xml -> xml.replace("</address-settings>", SETTINGS)),
                 "far");
+        shards.requestMax = Duration.ofMinutes(5);
     }
 
     @AfterEach
@@ -70,9 +72,20 @@ final class RemoteSendsTest {
         ForwardingShards.send(session, queue, List.of(text));
     }
 
-    /** A busy machine can make the owner late, and a send then passes. */
-    private static void assertRejected(Session session, String queue, String text, String reason) {
-        eventually(() -> assertThatThrownBy(() -> send(session, queue, text)).hasMessageContaining(reason));
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp"})
+    void slowOwnerStillRejectsASend(String protocol) throws Exception {
+        var name = "far-slow-" + protocol;
+        shards.shard(1).create(name, TestQueueAttributes.maxMessageBytes(1024));
+        try (var connection = connect(protocol)) {
+            var session = connection.createSession();
+            var queue = session.createQueue(name);
+            var late = CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+            shards.network = (from, to, request, deliver) -> late.thenCompose(passed -> deliver.get());
+
+            assertThatThrownBy(() -> session.createProducer(queue).send(session.createTextMessage("x".repeat(2000))))
+                    .hasMessageContaining("exceed maximum message size");
+        }
     }
 
     @ParameterizedTest
@@ -81,8 +94,8 @@ final class RemoteSendsTest {
         var name = "far.declared." + protocol;
         try (var connection = connect(protocol)) {
             var session = connection.createSession();
-            eventually(() -> assertThatThrownBy(() -> session.createProducer(session.createQueue(name)))
-                    .isInstanceOf(InvalidDestinationException.class));
+            assertThatThrownBy(() -> session.createProducer(session.createQueue(name)))
+                    .isInstanceOf(InvalidDestinationException.class);
 
             shards.shard(1).create(name, QueueAttributes.DEFAULT);
             send(session, name, "accepted at once");
@@ -96,9 +109,8 @@ final class RemoteSendsTest {
             var session = connection.createSession();
             var producer = session.createProducer(null);
 
-            eventually(() -> assertThatThrownBy(
-                            () -> producer.send(session.createQueue("far.declared.none"), session.createMessage()))
-                    .hasMessageContaining("the queue does not exist"));
+            assertThatThrownBy(() -> producer.send(session.createQueue("far.declared.none"), session.createMessage()))
+                    .hasMessageContaining("the queue does not exist");
             session.createProducer(session.createQueue("far.unused"));
         }
         assertThat(shards.shard(1).server().locateQueue("far.unused")).isNull();
@@ -110,7 +122,8 @@ final class RemoteSendsTest {
         var name = "far-small-" + protocol;
         shards.shard(1).create(name, TestQueueAttributes.maxMessageBytes(1024));
         try (var connection = connect(protocol)) {
-            assertRejected(connection.createSession(), name, "x".repeat(300_000), "exceed maximum message size");
+            assertThatThrownBy(() -> send(connection.createSession(), name, "x".repeat(300_000)))
+                    .hasMessageContaining("exceed maximum message size");
             var transacted = connection.createSession(Session.SESSION_TRANSACTED);
 
             assertThatThrownBy(() -> {

@@ -6,15 +6,16 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.queue.routing.RoutingCase.From;
 import io.quorummq.core.artemis.queue.routing.RoutingCase.TargetState;
 import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -92,75 +93,64 @@ final class RoutingTableTest {
             ARTEMIS_RETRY      stored     kept       kept       kept       kept       kept       kept       kept
             """;
 
-    /** The message passes an outbox. HTTP sends, half messages and federation always run on the target's shard. */
-    private static final String TWO_SHARDS = """
-            origin             READY      MISSING    DISABLED   FILTERED   PURGING    FULL_DROP  FULL_FAIL  EMPTY_TOPIC
-            CORE               stored     dead       waits      dead       -purged    waits      waits      -nobody
-            CORE_PREFIX        stored     dead       waits      dead       -purged    waits      waits      -nobody
-            CORE_QUALIFIED     stored     dead       waits      dead       -purged    waits      waits      dead
-            CORE_WRONG_QUEUE   dead       dead       dead       dead       dead       dead       waits      dead
-            JMS                stored     dead       waits      dead       -purged    waits      waits      dead
-            JMS_PREFIX         stored     dead       waits      dead       -purged    waits      waits      dead
-            JMS_QUALIFIED      stored     dead       waits      dead       -purged    waits      waits      dead
-            JMS_WRONG_QUEUE    dead       dead       dead       dead       dead       dead       waits      dead
-            JMS_TRANSACTION    stored     dead       waits      dead       -purged    waits      waits      dead
-            AMQP               stored     dead       waits      dead       -purged    waits      waits      dead
-            AMQP_PREFIX        stored     dead       waits      dead       -purged    waits      waits      dead
-            AMQP_QUALIFIED     stored     dead       waits      dead       -purged    waits      waits      dead
-            AMQP_WRONG_QUEUE   dead       dead       dead       dead       dead       dead       waits      dead
-            AMQP_ANONYMOUS     stored     dead       waits      dead       -purged    waits      waits      dead
-            AMQP_TRANSACTION   stored     dead       waits      dead       -purged    waits      waits      dead
-            STOMP              stored     dead       waits      dead       -purged    waits      waits      -nobody
-            STOMP_PREFIX       stored     dead       waits      dead       -purged    waits      waits      dead
-            STOMP_QUALIFIED    stored     dead       waits      dead       -purged    waits      waits      dead
-            STOMP_WRONG_QUEUE  dead       dead       dead       dead       dead       dead       waits      dead
-            MQTT               stored     dead       waits      dead       -purged    waits      waits      -nobody
-            MQTT_WILL          stored     dead       waits      dead       -purged    waits      waits      -nobody
-            HTTP_PUBLISH       stored     stored     waits      dead       -purged    waits      waits      stored
-            CORE_PUBLISH       stored     stored     waits      dead       -purged    waits      waits      stored
-            EXCLUSIVE_DIVERT   stored     dead       waits      -filter    -purged    waits      waits      -nobody
-            HTTP_DIVERT        stored     dead       waits      -filter    -purged    waits      waits      -nobody
-            COPYING_DIVERT     stored     dead       waits      -filter    -purged    waits      waits      dead
-            DEAD_LETTER        stored     dead       waits      dead       dead       waits      waits      dead
-            DEAD_REJECTED      stored     dead       waits      dead       dead       waits      waits      dead
-            DEAD_LAST_VALUE    stored     dead       waits      dead       dead       waits      waits      dead
-            DEAD_AUTOMATIC     stored     stored     waits      stored     dead       waits      waits      stored
-            DEAD_DIVERTED      stored     dead       waits      dead       dead       waits      waits      dead
-            EXPIRY_SCAN        stored     dead       waits      dead       dead       waits      waits      dead
-            EXPIRY_DELIVERY    stored     dead       waits      dead       dead       waits      waits      dead
-            MOVE               stored     kept       waits      stored     dead       waits      waits      kept
-            ARTEMIS_MOVE       kept       kept       kept       kept       kept       kept       kept       kept
-            ARTEMIS_DEAD       stored     dead       waits      dead       dead       waits      waits      dead
-            ARTEMIS_RETRY      kept       kept       kept       kept       kept       kept       kept       kept
-            """;
+    /** These always run on the target's shard. */
+    private static final Set<From> NEVER_FORWARDED = EnumSet.of(From.HTTP_SEND, From.HALF_COMMIT, From.FEDERATION);
 
     /**
-     * The sender's shard checks the owner's rules first. A cell has two results where it may still have the copy that it
-     * fetched when the producer was opened.
+     * All results that differ if the target is on another shard; the others are marked with {@code =}. A message that is in an
+     * outbox cannot be rejected or kept any more. An AMQP link may still have the owner's rules from the moment it was opened.
      */
-    private static final String CHECKED = """
-            origin             READY      MISSING        FULL_FAIL      EMPTY_TOPIC
-            CORE               stored     rejected       rejected       -nobody
-            CORE_PREFIX        stored     rejected       rejected       rejected
-            CORE_QUALIFIED     stored     rejected       rejected       rejected
-            CORE_WRONG_QUEUE   dead       rejected       rejected       dead
-            JMS                stored     rejected       rejected       rejected
-            JMS_PREFIX         stored     rejected       rejected       rejected
-            JMS_QUALIFIED      stored     rejected       rejected       rejected
-            JMS_WRONG_QUEUE    dead       rejected       rejected       dead
-            JMS_TRANSACTION    stored     rejected       rejected       rejected
-            AMQP               stored     rejected|dead  rejected|waits rejected|dead
-            AMQP_PREFIX        stored     rejected|dead  rejected|waits rejected|dead
-            AMQP_QUALIFIED     stored     rejected       rejected       rejected
-            AMQP_WRONG_QUEUE   dead       rejected       rejected       dead
-            AMQP_ANONYMOUS     stored     rejected       rejected       rejected
-            AMQP_TRANSACTION   stored     rejected       rejected       rejected
-            STOMP              stored     rejected       rejected       -nobody
-            STOMP_PREFIX       stored     rejected       rejected       rejected
-            STOMP_QUALIFIED    stored     rejected       rejected       rejected
-            STOMP_WRONG_QUEUE  dead       rejected       rejected       dead
-            MQTT               stored     dead           rejected       -nobody
-            MQTT_WILL          stored     dead           -full          -nobody
+    private static final String OTHER_SHARD = """
+            origin             READY  MISSING        DISABLED  FILTERED  PURGING  FULL_DROP  FULL_FAIL       EMPTY_TOPIC
+            AMQP               =      rejected|dead  =         =         =        =          rejected|waits  rejected|dead
+            AMQP_PREFIX        =      rejected|dead  =         =         =        =          rejected|waits  rejected|dead
+            CORE_QUALIFIED     =      =              =         =         =        =          =               rejected
+            CORE_WRONG_QUEUE   =      =              =         =         =        =          rejected        dead
+            JMS_WRONG_QUEUE    =      =              =         =         =        =          rejected        dead
+            AMQP_WRONG_QUEUE   =      =              =         =         =        =          rejected        dead
+            STOMP_WRONG_QUEUE  =      =              =         =         =        =          rejected        =
+            HTTP_PUBLISH       =      =              =         =         =        =          waits           =
+            CORE_PUBLISH       =      =              =         =         =        =          waits           =
+            EXCLUSIVE_DIVERT   =      =              =         =         =        =          waits           =
+            HTTP_DIVERT        =      =              =         =         =        =          waits           =
+            COPYING_DIVERT     =      =              =         =         =        =          waits           =
+            DEAD_LETTER        =      dead           waits     dead      dead     waits      waits           dead
+            DEAD_REJECTED      =      dead           waits     dead      dead     waits      waits           dead
+            DEAD_LAST_VALUE    =      dead           waits     dead      dead     waits      waits           dead
+            DEAD_AUTOMATIC     =      =              waits     =         dead     waits      waits           =
+            DEAD_DIVERTED      =      dead           waits     dead      dead     waits      waits           dead
+            EXPIRY_SCAN        =      dead           waits     =         =        waits      waits           dead
+            EXPIRY_DELIVERY    =      dead           waits     =         =        waits      waits           dead
+            MOVE               =      =              waits     =         dead     waits      waits           =
+            ARTEMIS_MOVE       kept   =              =         kept      =        =          =               =
+            ARTEMIS_DEAD       =      dead           waits     dead      dead     waits      waits           dead
+            ARTEMIS_RETRY      kept   =              =         =         =        =          =               =
+            """;
+
+    /** The sender's shard cannot reach the owner, and confirms the sends that it would otherwise reject. */
+    private static final String UNCHECKED = """
+            origin             READY      MISSING    FULL_FAIL  EMPTY_TOPIC
+            CORE               stored     dead       waits      -nobody
+            CORE_PREFIX        stored     dead       waits      dead
+            CORE_QUALIFIED     stored     dead       waits      dead
+            CORE_WRONG_QUEUE   dead       dead       waits      dead
+            JMS                stored     dead       waits      dead
+            JMS_PREFIX         stored     dead       waits      dead
+            JMS_QUALIFIED      stored     dead       waits      dead
+            JMS_WRONG_QUEUE    dead       dead       waits      dead
+            JMS_TRANSACTION    stored     dead       waits      dead
+            AMQP               stored     dead       waits      dead
+            AMQP_PREFIX        stored     dead       waits      dead
+            AMQP_QUALIFIED     stored     dead       waits      dead
+            AMQP_WRONG_QUEUE   dead       dead       waits      dead
+            AMQP_ANONYMOUS     stored     dead       waits      dead
+            AMQP_TRANSACTION   stored     dead       waits      dead
+            STOMP              stored     dead       waits      -nobody
+            STOMP_PREFIX       stored     dead       waits      dead
+            STOMP_QUALIFIED    stored     dead       waits      dead
+            STOMP_WRONG_QUEUE  dead       dead       waits      dead
+            MQTT               stored     -nobody    waits      -nobody
+            MQTT_WILL          stored     -nobody    waits      -nobody
             """;
 
     private static final String FEDERATION = """
@@ -175,9 +165,6 @@ final class RoutingTableTest {
               </federation>
             </federations>
             <addresses>""";
-
-    /** How long a send waits for the owner's rules. */
-    private static final Duration CHECK_MAX = Duration.ofMillis(750);
 
     /** Durable subscriptions outlast their test. */
     private static final int AFTER_THE_OTHERS = Order.DEFAULT + 1;
@@ -210,19 +197,19 @@ final class RoutingTableTest {
 
     @TestFactory
     Stream<DynamicTest> onOneShard() {
-        return cases(ONE_SHARD, single, single);
+        return cases(cells(ONE_SHARD), single, single);
     }
 
     @TestFactory
     Stream<DynamicTest> onTwoShardsThatCheckSends() {
         shards.answersQueries = true;
-        return cases(CHECKED, near, far);
+        return cases(cellsOnOtherShard(), near, far);
     }
 
     @TestFactory
     Stream<DynamicTest> onTwoShardsWhileTheOwnerAnswersNoQueries() {
         shards.answersQueries = false;
-        return cases(TWO_SHARDS, near, far);
+        return cases(cells(UNCHECKED), near, far);
     }
 
     @TestFactory
@@ -238,20 +225,20 @@ final class RoutingTableTest {
         return withListeners(EnumSet.complementOf(EnumSet.of(TargetState.MISSING, TargetState.FILTERED)));
     }
 
-    private static Stream<DynamicTest> cases(String table, RoutingClients from, RoutingClients owner) {
-        return cells(table).map(cell -> dynamicTest(cell.name(), () -> cell.check(from, owner)));
+    private static Stream<DynamicTest> cases(Stream<Cell> cells, RoutingClients from, RoutingClients owner) {
+        return cells.map(cell -> dynamicTest(cell.name(), () -> cell.check(from, owner)));
     }
 
     /** The listeners of the first shard are also those of another shard for the targets on the second. */
     private static Stream<DynamicTest> withListeners(Set<TargetState> states) {
         var listeners = new Listeners();
-        BiFunction<String, RoutingClients, Stream<DynamicTest>> cases = (table, from) -> cells(table)
-                .filter(cell -> states.contains(cell.state()))
-                // The listeners keep the message that a retry begins with, so its address cannot be filled with
-                // another.
-                .filter(cell -> !cell.name().startsWith("ARTEMIS_RETRY to FULL"))
-                .map(cell -> dynamicTest(
-                        cell.name(), () -> cell.checkWithListeners(from, from.equals(single) ? single : far)));
+        BiFunction<Stream<Cell>, RoutingClients, Stream<DynamicTest>> cases =
+                (cells, from) -> cells.filter(cell -> states.contains(cell.state()))
+                        // The listeners keep the message that a retry begins with, so its address cannot be filled with
+                        // another.
+                        .filter(cell -> !cell.name().startsWith("ARTEMIS_RETRY to FULL"))
+                        .map(cell -> dynamicTest(
+                                cell.name(), () -> cell.checkWithListeners(from, from.equals(single) ? single : far)));
         var connect = dynamicTest("connect", () -> {
             shards.answersQueries = true;
             for (var engine : List.of(single.engine, near.engine)) {
@@ -261,12 +248,21 @@ final class RoutingTableTest {
         });
         return Stream.of(
                         Stream.of(connect),
-                        cases.apply(ONE_SHARD, single),
-                        cases.apply(CHECKED, near),
+                        cases.apply(cells(ONE_SHARD), single),
+                        cases.apply(cellsOnOtherShard(), near),
                         Stream.of(dynamicTest("stop answering", () -> shards.answersQueries = false)),
-                        cases.apply(TWO_SHARDS, near),
+                        cases.apply(cells(UNCHECKED), near),
                         Stream.of(dynamicTest("disconnect", listeners::disconnect)))
                 .flatMap(tests -> tests);
+    }
+
+    private static Stream<Cell> cellsOnOtherShard() {
+        var differences = cells(OTHER_SHARD)
+                .filter(cell -> !cell.expected().equals("="))
+                .collect(Collectors.toMap(Cell::name, cell -> cell));
+        return cells(ONE_SHARD)
+                .filter(cell -> !NEVER_FORWARDED.contains(cell.origin()))
+                .map(cell -> differences.getOrDefault(cell.name(), cell));
     }
 
     private static Stream<Cell> cells(String table) {
@@ -275,14 +271,11 @@ final class RoutingTableTest {
                 .skip(1)
                 .flatMap(row -> IntStream.range(1, row.length)
                         .filter(column -> !row[column].equals("."))
-                        .mapToObj(column -> new Cell(
-                                RoutingCase.From.valueOf(row[0]),
-                                TargetState.valueOf(rows.get(0)[column]),
-                                row[column],
-                                table.equals(CHECKED))));
+                        .mapToObj(column ->
+                                new Cell(From.valueOf(row[0]), TargetState.valueOf(rows.get(0)[column]), row[column])));
     }
 
-    private record Cell(RoutingCase.From origin, TargetState state, String expected, boolean isChecked) {
+    private record Cell(From origin, TargetState state, String expected) {
         String name() {
             return origin + " to " + state;
         }
@@ -290,7 +283,9 @@ final class RoutingTableTest {
         void check(RoutingClients from, RoutingClients owner) throws Exception {
             var routing = new RoutingCase(from, owner, upstream, origin, state);
 
-            awaitResult(routing, run(routing));
+            routing.run();
+
+            awaitResult(routing, expected);
         }
 
         /** A message for a topic is not dropped if a listener gets it. */
@@ -298,25 +293,11 @@ final class RoutingTableTest {
             var routing = new RoutingCase(from, owner, upstream, origin, state);
             routing.listen();
 
-            var allowed = run(routing);
-
-            awaitResult(routing, allowed.replace("-nobody", "heard"));
-            var isAccepted = allowed.startsWith("stored") || allowed.contains("-");
-            assertThat(routing.heard()).as("listeners of " + name()).isLessThanOrEqualTo(isAccepted ? 1 : 0);
-        }
-
-        /** Returns the allowed results. A stalled machine can delay the owner's response until the send passes unchecked. */
-        private String run(RoutingCase routing) throws Exception {
-            var begun = System.nanoTime();
             routing.run();
-            if (!isChecked || System.nanoTime() - begun < CHECK_MAX.toNanos()) {
-                return expected;
-            }
-            return cells(TWO_SHARDS)
-                    .filter(unchecked -> unchecked.name().equals(name()))
-                    .map(unchecked -> expected + "|" + unchecked.expected())
-                    .findAny()
-                    .orElseThrow();
+
+            awaitResult(routing, expected.replace("-nobody", "heard"));
+            var isAccepted = expected.startsWith("stored") || expected.contains("-");
+            assertThat(routing.heard()).as("listeners of " + name()).isLessThanOrEqualTo(isAccepted ? 1 : 0);
         }
 
         private void awaitResult(RoutingCase routing, String result) {

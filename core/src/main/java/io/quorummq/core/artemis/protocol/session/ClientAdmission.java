@@ -8,7 +8,6 @@ import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
-import io.quorummq.core.artemis.protocol.amqp.TenantPrefixes;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectRegistry;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.protocol.amqp;
+package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.tenant.TenantName;
@@ -12,7 +12,7 @@ import org.apache.qpid.proton.engine.impl.ConnectionImpl;
  * Prefixes the client id of an AMQP connection with the tenant name, and tells Qpid JMS to add the same prefix to queue
  * and topic names.
  */
-public final class TenantPrefixes {
+final class TenantPrefixes {
     private TenantPrefixes() {}
 
     /**
@@ -20,7 +20,7 @@ public final class TenantPrefixes {
      * frame.
      */
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
-    public static void applyTo(ActiveMQProtonRemotingConnection amqp, TenantName tenant) {
+    static void applyTo(ActiveMQProtonRemotingConnection amqp, TenantName tenant) {
         var context = amqp.getAmqpConnection();
         var connection = (ConnectionImpl) context.getHandler().getConnection();
         ArtemisFields.PROTON_REMOTE_CONTAINER.set(connection, tenant.addressOf(connection.getRemoteContainer()));

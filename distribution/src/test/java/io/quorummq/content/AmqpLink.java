@@ -9,11 +9,15 @@ import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.apache.qpid.proton.Proton;
+import org.apache.qpid.proton.codec.DroppingWritableBuffer;
+import org.apache.qpid.proton.message.Message;
 import org.apache.qpid.protonj2.buffer.ProtonBufferAllocator;
 import org.apache.qpid.protonj2.client.AdvancedMessage;
 import org.apache.qpid.protonj2.client.Client;
@@ -61,9 +65,25 @@ final class AmqpLink implements Link {
         send(queue, received);
     }
 
+    /** Forwards on a link without an address, and changes nothing but the field {@code to}. */
+    void relay(String queue) throws Exception {
+        var message = Proton.message();
+        message.decode(received, 0, received.length);
+        message.setAddress(queue);
+        send("", encode(message));
+    }
+
+    static byte[] encode(Message message) {
+        var size = new DroppingWritableBuffer();
+        message.encode(size);
+        var bytes = new byte[size.position() + 64];
+        return Arrays.copyOf(bytes, message.encode(bytes, 0, bytes.length));
+    }
+
     private void send(String queue, byte[] encoded) throws Exception {
         if (!senders.containsKey(queue)) {
-            senders.put(queue, connection.openSender(queue).openFuture().get());
+            var sender = queue.isEmpty() ? connection.openAnonymousSender() : connection.openSender(queue);
+            senders.put(queue, sender.openFuture().get());
         }
         var raw = (AdvancedMessage<?>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),

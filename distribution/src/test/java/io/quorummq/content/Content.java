@@ -26,6 +26,9 @@ record Content(Map<String, Object> parts) {
     /** The beginning of the names of the sections of a bare AMQP message and its footer, as bytes. */
     static final String ENCODED = "encoded-";
 
+    /** The field for the time to live in milliseconds. */
+    static final String TTL = "ttl";
+
     /** The property that has the number of a generated message. */
     static final String NUMBER = "n";
 

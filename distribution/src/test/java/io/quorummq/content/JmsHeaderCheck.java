@@ -119,7 +119,7 @@ record JmsHeaderCheck(JmsClients clients, Choices choose, Findings failures) {
             sent.withBody(body).put("class", typesOf(message));
             got.withBody(JmsLink.bodyOf(delivery)).put("class", typesOf(delivery));
         }
-        // A forwarded message can keep its first id, and ActiveMQ Classic cannot show the id of the Artemis client.
+        // ActiveMQ Classic cannot show the id of the Artemis client.
         if ((from != Wire.CORE || to != Wire.OPENWIRE) && Collections.disjoint(idsOf(message), idsOf(delivery))) {
             failures.add("the id is lost", path, idsOf(message) + " became " + idsOf(delivery));
         }

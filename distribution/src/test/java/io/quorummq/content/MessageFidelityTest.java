@@ -110,6 +110,50 @@ final class MessageFidelityTest {
     }
 
     @Test
+    void stompFrameFromATransactionCanBeForwarded() throws Exception {
+        try (var stomp = (StompLink) connect(node, Wire.STOMP)) {
+            stomp.confirm("BEGIN", Map.of("transaction", "t"));
+            stomp.confirm("SEND", Map.of("destination", "/queue/committed", "transaction", "t"));
+            stomp.confirm("COMMIT", Map.of("transaction", "t"));
+            receive(stomp, "/queue/committed");
+
+            stomp.forward("/queue/committed");
+
+            receive(stomp, "/queue/committed");
+        }
+    }
+
+    @Test
+    void stompPrefixOverridesTheDestinationType() throws Exception {
+        try (var stomp = (StompLink) connect(node, Wire.STOMP)) {
+            stomp.confirm("SEND", Map.of("destination", "/queue/typed", "destination-type", "MULTICAST"));
+
+            receive(stomp, "/queue/typed");
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // See Link.
+    void forwardedMqttMessageIsNeitherRetainedNorDeliveredAtMostOnce() throws Exception {
+        var content = new Content()
+                .withBody("x")
+                .put(Content.PROPERTY + "mqtt.qos.level", 0)
+                .put(Content.PROPERTY + "mqtt.message.retain", true);
+        try (var clients = new JmsClients(node)) {
+            for (var forwarder : List.of(Wire.CORE, Wire.OPENWIRE, Wire.STOMP)) {
+                try (var link = connect(node, forwarder)) {
+                    link.send("once-mqtt", ContentExamplesTest.of(forwarder, content.put("durable", true)));
+                }
+            }
+
+            assertThat(clients.browse(Wire.CORE, "once-mqtt", null)).hasSize(3).allSatisfy(message -> {
+                assertThat(message.getIntProperty("mqtt.qos.level")).isEqualTo(1);
+                assertThat(message.propertyExists("mqtt.message.retain")).isFalse();
+            });
+        }
+    }
+
+    @Test
     void jmsHeadersSurviveEveryPairOfClients() throws Exception {
         try (var clients = new JmsClients(node)) {
             new JmsHeaderCheck(clients, choose, failures).run(SCALE);

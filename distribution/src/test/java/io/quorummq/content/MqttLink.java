@@ -52,6 +52,9 @@ final class MqttLink implements Link {
         if (content.text("correlation-id") != null) {
             fields.setCorrelationData(content.text("correlation-id").getBytes(UTF_8));
         }
+        if (content.parts().get(Content.TTL) instanceof Integer millis) {
+            fields.setMessageExpiryInterval(millis / 1000L);
+        }
         publish(queue, ((ByteBuffer) content.body()).array(), fields);
     }
 

@@ -14,9 +14,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class StompLink implements Link {
 
     private final Socket socket;
     private final DataInputStream in;
+    private final Queue<Frame> early = new ArrayDeque<>();
     private boolean isSubscribed;
     private @Nullable Frame received;
 
@@ -64,6 +67,9 @@ final class StompLink implements Link {
         HEADERS.forEach((field, header) -> headers.compute(header, (name, none) -> content.text(field)));
         headers.putAll(Map.of("destination", queue, "receipt", "r", "persistent", message.isDurable()));
         headers.put("priority", content.parts().get("priority"));
+        if (content.parts().get(Content.TTL) instanceof Integer millis) {
+            headers.put("expires", System.currentTimeMillis() + millis);
+        }
         if (message.delayMillis() > 0) {
             headers.put("AMQ_SCHEDULED_DELAY", message.delayMillis());
         }
@@ -90,17 +96,27 @@ final class StompLink implements Link {
         awaitReceipt();
     }
 
+    /** Sends a frame without a body, and waits for its receipt. */
+    void confirm(String command, Map<String, Object> options) throws Exception {
+        var headers = new HashMap<>(options);
+        headers.put("receipt", "r");
+        write(command, headers);
+        awaitReceipt();
+    }
+
     /** Subscribes to a destination that has no messages yet. */
     void subscribe(Map<String, Object> options) throws Exception {
         var headers = new HashMap<>(options);
-        headers.putAll(Map.of("id", "1", "ack", "client-individual", "receipt", "r"));
-        write("SUBSCRIBE", headers);
-        awaitReceipt();
+        headers.putAll(Map.of("id", "1", "ack", "client-individual"));
+        confirm("SUBSCRIBE", headers);
         isSubscribed = true;
     }
 
     private void awaitReceipt() throws IOException, RejectedException {
         var response = read();
+        for (; response.command().equals("MESSAGE"); response = read()) {
+            early.add(response);
+        }
         if (!response.command().equals("RECEIPT")) {
             throw new RejectedException(response.headers().get("message"));
         }
@@ -113,11 +129,13 @@ final class StompLink implements Link {
             isSubscribed = true;
         }
         try {
-            awaitFrame(POLL_MILLIS);
+            if (early.isEmpty()) {
+                awaitFrame(POLL_MILLIS);
+            }
         } catch (SocketTimeoutException none) {
             return List.of();
         }
-        var frame = read();
+        var frame = early.isEmpty() ? read() : early.remove();
         assertThat(frame.command()).as("%s", frame).isEqualTo("MESSAGE");
         write("ACK", Map.of("id", frame.headers().get("ack")));
         received = frame;

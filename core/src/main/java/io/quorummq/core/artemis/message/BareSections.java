@@ -72,24 +72,33 @@ public final class BareSections {
         }
     }
 
-    /** Returns false if no application property has this ASCII name. Searches the encoded bytes and decodes nothing. */
-    public static boolean mayHaveProperty(AMQPStandardMessage message, String name) {
+    /** Returns false if no property or annotation has one of these ASCII texts in its name. It decodes nothing. */
+    public static boolean mayHaveProperty(AMQPStandardMessage message, String... names) {
         var sent = message.getSendBuffer(1, null);
         if (sent instanceof NettyReadable copy) {
             copy.getByteBuf().release();
             return true; // The positions in a copy differ.
         }
         var body = AMQPMessageBrokerAccessor.getRemainingBodyPosition(message);
-        for (var at = (body < 0 ? sent.limit() : body) - name.length(); at >= 0; at--) {
-            var matched = 0;
-            while (matched < name.length() && sent.get(at + matched) == name.charAt(matched)) {
-                matched++;
-            }
-            if (matched == name.length()) {
-                return true;
+        var end = body < 0 ? sent.limit() : body;
+        for (var at = 0; at < end; at++) {
+            var first = sent.get(at);
+            for (var name : names) {
+                if (first == name.charAt(0) && at + name.length() <= end && hasAt(sent, at, name)) {
+                    return true;
+                }
             }
         }
         return false;
+    }
+
+    private static boolean hasAt(ReadableBuffer bytes, int at, String text) {
+        for (var i = 1; i < text.length(); i++) {
+            if (bytes.get(at + i) != text.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static ByteBuffer bytesOf(AMQPStandardMessage message) {

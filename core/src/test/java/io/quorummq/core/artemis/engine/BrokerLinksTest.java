@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -32,6 +34,8 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBridgePlugin
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -357,6 +361,35 @@ class BrokerLinksTest {
             assertThat(far.gate("DLQ").getMessageCount()).isBetween(3L, 4L);
             await().until(() -> near.gate("outbox").getMessageCount() == 4);
         }
+    }
+
+    @Test
+    void deadLettersKeepTheirOriginOnEveryLink(@TempDir Path nearHome, @TempDir Path farHome) throws Exception {
+        var links = LINKS.replace(
+                "<retry-interval>100</retry-interval>", "<use-duplicate-detection>false</use-duplicate-detection>");
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var near = linkedTo(far, nearHome, links)) {
+            storeDeadLetter(near, "outbox", new CoreMessage(0, 100));
+            storeDeadLetter(near, "sent", emptyAmqpMessage());
+            storeDeadLetter(far, "fetched", emptyAmqpMessage());
+
+            for (var queue : List.of(far.gate("inbox"), far.gate("sent"), near.gate("fetched"))) {
+                var letter = await().until(queue::peekFirstMessage, ref -> ref != null);
+                assertThat(letter.getMessage().getAnnotationString(Message.HDR_ORIGINAL_QUEUE))
+                        .isEqualTo("orders");
+            }
+        }
+    }
+
+    private static Message emptyAmqpMessage() {
+        return AMQPStandardMessage.createMessage(0, 0, null, null, null, null, null, null, null, new AmqpValue("x"));
+    }
+
+    private static void storeDeadLetter(TestEngine engine, String queue, Message letter) throws Exception {
+        letter.setMessageID(engine.server().getStorageManager().generateID()).setAddress(queue);
+        letter.setBrokerProperty(Message.HDR_ORIGINAL_QUEUE, SimpleString.of("orders"));
+        letter.reencode();
+        engine.server().getPostOffice().route(letter, false);
     }
 
     private static TestEngine linkedTo(TestEngine far, Path home) {

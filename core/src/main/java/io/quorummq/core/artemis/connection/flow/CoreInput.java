@@ -38,6 +38,8 @@ final class CoreInput extends FramedInput {
     /** The confirmation of the send that this thread has begun last. Artemis may replace its message by a large one. */
     private static final ThreadLocal<Confirmation> SENDING = ThreadLocal.withInitial(() -> Confirmation.UNCERTAIN);
 
+    private static final Object RECEIVED = new Object();
+
     private final RemotingConnectionImpl connection;
     private final Map<?, ?> channels;
     private final SessionExecutors executors = new SessionExecutors();
@@ -89,6 +91,9 @@ final class CoreInput extends FramedInput {
                     .findAny()
                     .orElse(Confirmation.UNCERTAIN);
         }
+        if (sourceId != 0) {
+            message.setUserContext(RECEIVED, true);
+        }
         // A bridge keeps a rejected message and sends it again, so each attempt would store another dead letter.
         var isKeptByBridge = confirmation == Confirmation.UNCERTAIN
                 && message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null;
@@ -96,6 +101,10 @@ final class CoreInput extends FramedInput {
         if (confirmation == Confirmation.UNCERTAIN && !isKeptByBridge && sourceId != 0) {
             message.setUserContext(CoreInput.class, sourceId);
         }
+    }
+
+    static boolean wasReceived(Message message) {
+        return message.getUserContext(RECEIVED) != null;
     }
 
     static long sourceIdOf(Message message) {

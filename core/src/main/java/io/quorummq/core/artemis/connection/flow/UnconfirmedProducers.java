@@ -36,6 +36,11 @@ public final class UnconfirmedProducers {
         CoreInput.beginSend(message);
     }
 
+    /** Returns whether a core client sends a message that it has received from a broker. */
+    public static boolean wasReceived(Message message) {
+        return CoreInput.wasReceived(message);
+    }
+
     /**
      * Returns the id that a forwarded message had on the broker from which it comes, if its sender may be a core bridge
      * without duplicate detection. Returns 0 otherwise.

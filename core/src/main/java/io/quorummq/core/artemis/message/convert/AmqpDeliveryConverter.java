@@ -4,8 +4,11 @@ package io.quorummq.core.artemis.message.convert;
 import static org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport.CORE_MESSAGE_TUNNELING_SUPPORT;
 
 import io.netty.util.ByteProcessor;
+import io.quorummq.core.artemis.message.AddedFields;
+import io.quorummq.core.artemis.message.AmqpPeer;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Map;
@@ -39,11 +42,16 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
 
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
+        if (stored instanceof AMQPMessage amqp
+                && AddedFields.showsRoutingType(amqp)
+                && peerOf(consumer) == AmqpPeer.OTHER) {
+            return DeliveryModes.amqp(stored, withoutRoutingType(amqp));
+        }
         if (stored instanceof AMQPLargeMessage large) {
             var isAsInFile = !large.isReencoded() && AMQPMessageBrokerAccessor.getRemainingBodyPosition(large) >= 0;
             var shown = isAsInFile ? large : RescannedAmqpMessage.of(large);
             // The target of a mirror or federation would not store a non-durable message.
-            return isBroker(consumer) ? shown : DeliveryModes.amqp(stored, shown);
+            return peerOf(consumer) == AmqpPeer.BROKER ? shown : DeliveryModes.amqp(stored, shown);
         }
         if (stored instanceof AMQPMessage amqp) {
             // Deliver a copy, because a paged message may be reloaded without the correction before it is written.
@@ -67,6 +75,18 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         var isCopied =
                 hasUntypedBytes(content) || (content.isLargeMessage() && content.getType() == Message.BYTES_TYPE);
         return convert(stored, isCopied ? CoreMessageCopier.of(content).setType(Message.BYTES_TYPE) : content);
+    }
+
+    private static AMQPMessage withoutRoutingType(AMQPMessage stored) throws IOException {
+        if (stored instanceof AMQPLargeMessage large) {
+            return RescannedAmqpMessage.withoutRoutingType(large);
+        }
+        StringLengthCorrector.correct(stored);
+        var copy = new AmqpMessageCopy((AMQPStandardMessage) stored);
+        copy.getTimestamp(); // Decodes the annotations.
+        copy.setRoutingType(null);
+        MessageEncoding.update(copy);
+        return copy;
     }
 
     private static <S, K> @Nullable Map<K, Object> entries(@Nullable S section, Function<S, Map<K, Object>> value) {
@@ -151,11 +171,10 @@ final class AmqpDeliveryConverter implements DeliveryConverter {
         converted.reencode();
     }
 
-    private static boolean isBroker(ServerConsumer consumer) {
-        var peer = consumer.getProtocolContext() instanceof ProtonServerSenderContext link
-                ? link.getSender().getSession().getConnection().getRemoteProperties()
-                : null;
-        return peer != null && String.valueOf(peer.get(AmqpSupport.PRODUCT)).endsWith("-artemis");
+    private static AmqpPeer peerOf(ServerConsumer consumer) {
+        return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
+                ? AmqpPeer.of(link.getSender().getSession().getConnection())
+                : AmqpPeer.OTHER;
     }
 
     /** Returns whether the consumer is another broker, and both ends of the link tunnel core messages in AMQP. */

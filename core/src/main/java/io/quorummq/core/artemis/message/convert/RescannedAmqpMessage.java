@@ -28,7 +28,7 @@ final class RescannedAmqpMessage extends AMQPLargeMessage {
     /** The sections between the delivery annotations and the body. */
     private final byte[] sections;
 
-    private RescannedAmqpMessage(AMQPLargeMessage stored) throws IOException {
+    private RescannedAmqpMessage(AMQPLargeMessage stored, boolean hidesRoutingType) throws IOException {
         super(
                 stored.getMessageID(),
                 stored.getMessageFormat(),
@@ -52,15 +52,22 @@ final class RescannedAmqpMessage extends AMQPLargeMessage {
         reloadExpiration(stored.getExpiration());
         setConnectionID(stored.getConnectionID());
         rejectedConsumers = AmqpMessageCopy.rejectionsOf(stored);
+        if (hidesRoutingType) {
+            setRoutingType(null);
+        }
         var sent = new BareSections(ByteBuffer.wrap(bytes));
-        sections = stored.isReencoded()
+        sections = stored.isReencoded() || hidesRoutingType
                 ? ByteBufUtil.getBytes(Unpooled.wrappedBuffer(
                         sent.encode(messageAnnotations), sent.encode(properties), sent.encode(applicationProperties)))
                 : Arrays.copyOfRange(bytes, super.getPositionAfterDeliveryAnnotations(), remainingBodyPosition);
     }
 
     static RescannedAmqpMessage of(AMQPLargeMessage message) throws IOException {
-        return message instanceof RescannedAmqpMessage view ? view : new RescannedAmqpMessage(message);
+        return message instanceof RescannedAmqpMessage view ? view : new RescannedAmqpMessage(message, false);
+    }
+
+    static RescannedAmqpMessage withoutRoutingType(AMQPLargeMessage message) throws IOException {
+        return new RescannedAmqpMessage(message, true);
     }
 
     /** Artemis' writer continues here after it has written the header and the delivery annotations. */

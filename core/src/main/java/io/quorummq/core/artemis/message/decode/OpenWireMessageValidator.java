@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.decode;
 
+import io.quorummq.core.artemis.message.AddedFields;
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.OpenWireMessageSize;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the messages among OpenWire commands. It uses reflection because this module does not depend on OpenWire.
@@ -21,6 +25,7 @@ final class OpenWireMessageValidator {
     private final Method isCompressed;
     private final Method content;
     private final Method properties;
+    private final Method decodedProperties;
     private final Method data;
     private final Method offset;
     private final Method length;
@@ -33,6 +38,7 @@ final class OpenWireMessageValidator {
         isCompressed = messageClass.getMethod("isCompressed");
         content = messageClass.getMethod("getContent");
         properties = messageClass.getMethod("getMarshalledProperties");
+        decodedProperties = messageClass.getMethod("getProperties");
         data = content.getReturnType().getMethod("getData");
         offset = content.getReturnType().getMethod("getOffset");
         length = content.getReturnType().getMethod("getLength");
@@ -64,6 +70,30 @@ final class OpenWireMessageValidator {
             markRejected(command, String.valueOf(e.getMessage()));
         } catch (IOException e) {
             markRejected(command, "the body or the properties are malformed");
+        }
+        removeAddedFields(command);
+    }
+
+    /** A Classic producer has them from a consumer of another library. Artemis would prefer them to the message's own. */
+    private void removeAddedFields(Object message) throws ReflectiveOperationException {
+        if (properties.invoke(message) == null) {
+            return;
+        }
+        Map<String, @Nullable Object> changes;
+        try {
+            changes = AddedFields.changesOf((Map<?, ?>) decodedProperties.invoke(message));
+        } catch (InvocationTargetException malformed) {
+            return; // Artemis fails likewise, and rejects the message.
+        }
+        for (var change : changes.entrySet()) {
+            OpenWire.call(message, "getSize"); // Fixes the size that reopens the producer's window.
+            if (change.getValue() == null) {
+                messageClass.getMethod("removeProperty", String.class).invoke(message, change.getKey());
+            } else {
+                messageClass
+                        .getMethod("setProperty", String.class, Object.class)
+                        .invoke(message, change.getKey(), change.getValue());
+            }
         }
     }
 

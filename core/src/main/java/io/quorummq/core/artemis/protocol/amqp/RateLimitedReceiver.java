@@ -5,6 +5,8 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.AmqpInput;
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
+import io.quorummq.core.artemis.message.AddedFields;
+import io.quorummq.core.artemis.message.AmqpPeer;
 import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.queue.send.RejectedSends;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -21,6 +23,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
@@ -43,6 +46,7 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
     private final SendPolicy policy;
     private final FeatureLevel level;
     private final @Nullable AmqpInput input;
+    private final AmqpPeer peer;
     private long lastBytes = Long.MAX_VALUE;
     private boolean isWaiting;
     private @Nullable ServerSession session;
@@ -61,6 +65,7 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
         this.rates = rates;
         this.policy = policy;
         this.level = level;
+        this.peer = AmqpPeer.of(receiver.getSession().getConnection());
         this.input = IncomingFlowControl.amqpInputOf(
                 connection.getConnectionCallback().getTransportConnection());
     }
@@ -173,6 +178,9 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
     protected @Nullable RoutingType deduceRoutingType(Message message) {
         lastBytes = message.getWholeMessageSize();
         try {
+            if (message instanceof AMQPMessage amqp) {
+                AddedFields.removeStaleRouting(amqp, peer);
+            }
             var decided = super.deduceRoutingType(message);
             if (decided == message.getRoutingType()) {
                 return decided;

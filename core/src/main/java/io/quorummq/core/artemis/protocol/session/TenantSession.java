@@ -68,6 +68,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final SessionShardRules shardRules;
     private final SessionQueueRules queueRules;
     private final SessionSendRules sendRules;
+    private final ForwardedMessages forwarded;
     private final RouterContext routerContext = new RouterContext();
     private final SessionUsage usage;
     private final ReconnectTokens reconnectTokens;
@@ -146,6 +147,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 server,
                 this,
                 new SessionQueueRequests(server, this, closedConsumers, super::executeQueueQuery, super::deleteQueue));
+        this.forwarded = new ForwardedMessages(server, this, preAcknowledge);
         this.resources = (SessionResourceManager) server.getResourceManager();
     }
 
@@ -505,8 +507,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         } catch (LimitExceededException tooMany) {
             return sendRules.rejectUncounted(tx, message, tooMany);
         }
+        var type = forwarded.clean(message, address, routing);
         IncomingBody.Router router =
-                whole -> route(tx, address, routing, whole, direct, sender, noAutoCreateQueue, context);
+                whole -> route(tx, address, type, whole, direct, sender, noAutoCreateQueue, context);
         if (tx == null || autoCommitSends) {
             return IncomingBody.route(this, message, router);
         }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.stomp;
 
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.message.AddedFields;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.artemis.storage.StorageCallback;
 import java.util.Optional;
@@ -90,6 +91,7 @@ final class StompClientState {
         if (!destinations.resolveTemporary(request)) {
             return null;
         }
+        AddedFields.removeFromFrame(request.getHeadersMap());
         destinations.prepareSend(request);
         var error = IncomingBody.send(request, artemis);
         var rejection = error == null

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.stomp;
 
 import io.netty.buffer.ByteBufUtil;
+import io.quorummq.core.artemis.message.AddedFields;
 import io.quorummq.core.artemis.message.convert.ContentTypes;
 import io.quorummq.core.artemis.message.convert.InternalProperties;
 import io.quorummq.core.artemis.message.convert.PreparedMessage;
@@ -83,6 +84,7 @@ final class StompMessageFrameFactory {
             public void addHeader(String name, String value) {
                 if (!frame.hasHeader(name)
                         && !name.startsWith(InternalProperties.PREFIX)
+                        && !AddedFields.actsOnSend(name, message)
                         && !name.equals(Stomp.Headers.CONTENT_LENGTH)
                         && !(name.equals(AMQPMessageSupport.JMS_AMQP_CONTENT_TYPE)
                                 && message.containsProperty(Message.HDR_CONTENT_TYPE))) {

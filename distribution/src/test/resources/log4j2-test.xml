@@ -11,6 +11,7 @@
     <Logger name="io.quorummq.queues" level="INFO"/>
     <Logger name="io.quorummq.model" level="INFO"/>
     <Logger name="io.quorummq.content" level="INFO"/>
+    <Logger name="io.quorummq.mqtt" level="INFO"/>
     <Logger name="io.quorummq.upgrade" level="INFO"/>
     <Logger name="com.qcloud.cmq" level="OFF"/>
     <Root level="ERROR">

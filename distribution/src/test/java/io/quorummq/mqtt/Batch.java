@@ -74,7 +74,7 @@ record Batch(List<Scenario> scenarios, List<Interruption> interruptions) {
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(300))
                     .dontCatchUncaughtExceptions()
-                    .atMost(broker.patience())
+                    .atMost(broker.patience(List.of()))
                     .until(() -> {
                         for (var run : runs) {
                             run.catchUp();

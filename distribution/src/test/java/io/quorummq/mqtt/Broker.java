@@ -4,6 +4,7 @@ package io.quorummq.mqtt;
 import io.quorummq.core.credential.Credential;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** One side of the comparison. */
@@ -15,8 +16,8 @@ interface Broker {
 
     AddressSetting setting();
 
-    /** Returns how long a packet may take before it counts as missing. */
-    Duration patience();
+    /** Returns how long a packet may take after these steps before it counts as missing. */
+    Duration patience(List<Object> steps);
 
     /** Returns when the broker serves clients again. */
     void interrupt(Interruption kind) throws Exception;
@@ -29,6 +30,10 @@ interface Broker {
         RESTART,
         CRASH,
         LEADER_TRANSFER,
-        LEADER_CRASH
+        LEADER_CRASH;
+
+        boolean stopsAllNodes() {
+            return this == RESTART || this == CRASH;
+        }
     }
 }

@@ -45,7 +45,7 @@ final class Clients {
         check = new DeliveryCheck(specification, history::add);
     }
 
-    /** Connects and returns once CONNACK is the first response. */
+    /** Connects and sends CONNECT. */
     Connection open(Step.Connect step) throws InterruptedException {
         var connection = new Connection(step.client(), threads, broker.endpoint(), events);
         opened.removeIf(old -> old.isClosed);
@@ -93,7 +93,7 @@ final class Clients {
     }
 
     private void await(BooleanSupplier isDone, Supplier<Deviation> otherwise) throws InterruptedException {
-        var end = System.nanoTime() + broker.patience().toNanos();
+        var end = System.nanoTime() + broker.patience(history.steps()).toNanos();
         while (!isDone.getAsBoolean()) {
             var event = events.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (event == null) {

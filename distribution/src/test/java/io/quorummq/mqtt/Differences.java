@@ -36,20 +36,22 @@ final class Differences {
                 }
             }
             for (var finding : theirs.findings()) {
-                var example = Example.of(finding, origin, "QuorumMQ: " + ours.verdictAt(finding.step()));
-                ofMosquitto.merge(finding.deviation().rule(), example, Example::plus);
+                if (MosquittoFault.metBy(theirs.steps().subList(0, finding.step())).isEmpty()) {
+                    var example = Example.of(finding, origin, "QuorumMQ: " + ours.verdictAt(finding.step()));
+                    ofMosquitto.merge(finding.deviation().rule(), example, Example::plus);
+                }
             }
         }
         return product.stream().anyMatch(history -> !history.findings().isEmpty());
     }
 
-    /** Returns the share of the scenarios in which both brokers have followed the specification to the end. */
-    double equalShare() {
-        return (double) equal / scenarios;
+    /** Returns how often for each scenario Mosquitto has deviated without meeting a {@link MosquittoFault}. */
+    double unexplainedRate() {
+        return ofMosquitto.values().stream().mapToDouble(Example::count).sum() / scenarios;
     }
 
     String summary() {
-        return "%d scenarios, %d with equal results. QuorumMQ deviates from the specification: %s%nMosquitto does: %s"
+        return "%d scenarios, %d with equal results.%nQuorumMQ deviates: %s%nMosquitto deviates, apart from its known faults: %s"
                 .formatted(scenarios, equal, counts(ofProduct), counts(ofMosquitto));
     }
 

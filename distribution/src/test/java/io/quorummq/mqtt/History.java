@@ -12,12 +12,13 @@ final class History {
 
     private final List<String> lines = new ArrayList<>();
     private final Map<String, Finding> findings = new LinkedHashMap<>();
-    private int steps;
+    private final List<Object> steps = new ArrayList<>();
     private int notes;
     private boolean isAborted;
 
     void begin(Object step) {
-        lines.add(++steps + ". " + step);
+        steps.add(step);
+        lines.add(steps.size() + ". " + step);
         notes = 0;
     }
 
@@ -28,12 +29,17 @@ final class History {
     }
 
     void add(Deviation deviation) {
-        findings.computeIfAbsent(deviation.rule(), rule -> new Finding(deviation, steps, List.copyOf(lines)));
+        findings.computeIfAbsent(deviation.rule(), rule -> new Finding(deviation, steps.size(), List.copyOf(lines)));
     }
 
     void abort(Deviation deviation) {
         add(deviation);
         isAborted = true;
+    }
+
+    /** Returns the steps and interruptions so far. */
+    List<Object> steps() {
+        return steps;
     }
 
     boolean isAborted() {

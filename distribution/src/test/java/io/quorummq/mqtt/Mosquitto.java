@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -89,14 +90,14 @@ final class Mosquitto implements Broker, AutoCloseable {
     }
 
     @Override
-    public Duration patience() {
-        return Duration.ofSeconds(4);
+    public Duration patience(List<Object> steps) {
+        return Duration.ofSeconds(MosquittoFault.metBy(steps).isEmpty() ? Integer.getInteger("mp", 60) : 2);
     }
 
     /** Mosquitto saves its state only when it stops. It has no leader, so for a leader change its clients merely lose their connections. */
     @Override
     public void interrupt(Interruption kind) throws Exception {
-        if (kind == Interruption.RESTART || kind == Interruption.CRASH) {
+        if (kind.stopsAllNodes()) {
             process.terminate();
             process.awaitExit(START_MAX).orElseThrow();
             process = start();

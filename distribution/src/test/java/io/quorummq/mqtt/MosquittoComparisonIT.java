@@ -29,6 +29,7 @@ final class MosquittoComparisonIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(MosquittoComparisonIT.class);
     private static final Path REPORTS = Path.of("target", "mqtt-comparison");
+    private static final int MINUTES = Integer.getInteger(PROPERTY + "minutes", 3);
     private static final int NODES = Integer.getInteger(PROPERTY + "nodes", 3);
     private static final int BATCHES_PER_ROUND = Integer.getInteger(PROPERTY + "batches", 3);
     private static final int SCENARIOS_PER_BATCH = 60;
@@ -62,14 +63,14 @@ final class MosquittoComparisonIT {
     @LongGroup.Failover
     @Timeout(value = 7, unit = TimeUnit.DAYS)
     void clusterBehavesLikeMosquittoWithAnySetting() throws Exception {
-        var end = start.plus(Duration.ofMinutes(Integer.getInteger(PROPERTY + "minutes", 3)));
+        var end = start.plus(Duration.ofMinutes(MINUTES));
         int round = Integer.getInteger(PROPERTY + "round", new Random(seed).nextInt(1000));
         do {
             var unusual = AddressSetting.values().length - 1;
             var setting = AddressSetting.values()[round % 3 == 0 ? 0 : 1 + (round - round / 3 - 1) % unusual];
             try (var product = new Product(directory.resolve("round-" + round), NODES, setting)) {
                 for (var i = 0;
-                        i < BATCHES_PER_ROUND && (i == 0 || Instant.now().isBefore(end));
+                        i < BATCHES_PER_ROUND && (i == 0 || MINUTES == 0 || Instant.now().isBefore(end));
                         i++) {
                     var number = round * 100 + i;
                     var batch = Batch.generate(seed, number, SCENARIOS_PER_BATCH, setting, interruptions(number));
@@ -134,5 +135,7 @@ final class MosquittoComparisonIT {
     private void assertNoDifference() {
         LOG.info("{}", differences.summary());
         assertThat(differences.productReport()).as(differences.summary()).isEmpty();
+        // A rare fault of Mosquitto is no fault of the product. Frequent ones suggest that the specification was misread.
+        assertThat(differences.unexplainedRate()).as(differences.mosquittoReport()).isLessThan(0.01);
     }
 }

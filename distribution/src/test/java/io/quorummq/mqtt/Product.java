@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -74,7 +75,7 @@ final class Product implements Broker, AutoCloseable {
     }
 
     @Override
-    public Duration patience() {
+    public Duration patience(List<Object> steps) {
         return PATIENCE;
     }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.mqtt;
 
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.quorummq.mqtt.Broker.Interruption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +10,6 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -32,9 +30,9 @@ record Batch(List<Scenario> scenarios, List<Interruption> interruptions) {
 
     /** Returns the history of each scenario. */
     List<History> runOn(Broker broker) throws Exception {
-        var network = new NioEventLoopGroup(1);
+
         var threads = Executors.newCachedThreadPool();
-        try {
+        try (var network = new Network()) {
             var runs = scenarios.stream()
                     .map(scenario -> new ScenarioRun(scenario, broker, network))
                     .toList();
@@ -52,7 +50,6 @@ record Batch(List<Scenario> scenarios, List<Interruption> interruptions) {
             return runs.stream().map(run -> run.history).toList();
         } finally {
             threads.shutdownNow();
-            network.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         }
     }
 

@@ -16,7 +16,7 @@ interface Broker {
 
     AddressSetting setting();
 
-    /** Returns how long a packet may take after these steps before it counts as missing. */
+    /** Returns how long the broker must be silent after these steps before a packet counts as missing. */
     Duration patience(List<Object> steps);
 
     /** Returns when the broker serves clients again. */
@@ -30,10 +30,6 @@ interface Broker {
         RESTART,
         CRASH,
         LEADER_TRANSFER,
-        LEADER_CRASH;
-
-        boolean stopsAllNodes() {
-            return this == RESTART || this == CRASH;
-        }
+        LEADER_CRASH
     }
 }

@@ -5,7 +5,6 @@ import static io.netty.handler.codec.mqtt.MqttMessageType.PUBACK;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBCOMP;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBREC;
 
-import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
@@ -25,9 +24,11 @@ import java.util.function.Supplier;
 
 /** The connections of one scenario to one broker. While it waits, it checks and acknowledges the messages that arrive. */
 final class Clients {
+    private static final int UNUSED_PACKET_ID = 65_534;
+
     private final String scenario;
     private final Broker broker;
-    private final EventLoopGroup threads;
+    private final Network network;
     private final Specification specification;
     private final DeliveryCheck check;
     private final History history;
@@ -36,10 +37,10 @@ final class Clients {
     /** The connections from CONNACK until the scenario ends them. Messages on any other count as lost on the way. */
     private final Map<String, Connection> active = new LinkedHashMap<>();
 
-    Clients(String scenario, Broker broker, EventLoopGroup threads, Specification specification, History history) {
+    Clients(String scenario, Broker broker, Network network, Specification specification, History history) {
         this.scenario = scenario;
         this.broker = broker;
-        this.threads = threads;
+        this.network = network;
         this.specification = specification;
         this.history = history;
         check = new DeliveryCheck(specification, history::add);
@@ -47,7 +48,7 @@ final class Clients {
 
     /** Connects and sends CONNECT. */
     Connection open(Step.Connect step) throws InterruptedException {
-        var connection = new Connection(step.client(), threads, broker.endpoint(), events);
+        var connection = new Connection(step.client(), network, broker.endpoint(), events);
         opened.removeIf(old -> old.isClosed);
         opened.add(connection);
         connection.send(Packets.connect(step, broker.login()));
@@ -75,10 +76,10 @@ final class Clients {
         return packet;
     }
 
-    /** Waits until the broker has read all that the connection has sent. */
-    void ping(Connection connection) throws InterruptedException {
-        connection.send(MqttMessage.PINGREQ);
-        response(connection, MqttMessageType.PINGRESP);
+    /** Waits until the broker has handled all packets of the connection. A PINGRESP could overtake them. */
+    void flush(Connection connection) throws InterruptedException {
+        connection.send(Packets.reply(MqttMessageType.PUBREL, UNUSED_PACKET_ID));
+        response(connection, PUBCOMP);
     }
 
     void awaitClosed(Connection connection) throws InterruptedException {
@@ -93,14 +94,15 @@ final class Clients {
     }
 
     private void await(BooleanSupplier isDone, Supplier<Deviation> otherwise) throws InterruptedException {
-        var end = System.nanoTime() + broker.patience(history.steps()).toNanos();
+        var patience = broker.patience(history.steps());
         while (!isDone.getAsBoolean()) {
-            var event = events.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-            if (event == null) {
+            var event = events.poll(patience.toMillis() / 4, TimeUnit.MILLISECONDS);
+            if (event != null) {
+                handle(event);
+            } else if (network.isSilentFor(patience)) {
                 throw new Deviation.Fatal(
                         otherwise.get().rule(), otherwise.get().detail());
             }
-            handle(event);
         }
     }
 

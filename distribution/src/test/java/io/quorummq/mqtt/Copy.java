@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A message that a broker must or may deliver once, because of one subscription. */
 final class Copy {
@@ -43,6 +45,13 @@ final class Copy {
             flags.add(new Flags(qos, message.isRetained(), ids));
         }
         update();
+    }
+
+    /** A message that is resent after a change of the subscription may mix the old and the new options. */
+    boolean allows(Session session, Flags actual) {
+        var allowed = recipients.getOrDefault(session, Set.of());
+        return Stream.<Function<Flags, Object>>of(Flags::qos, Flags::isRetained, Flags::subscriptionIds)
+                .allMatch(part -> allowed.stream().map(part).anyMatch(part.apply(actual)::equals));
     }
 
     /** Applies the recipients' current state. QoS 0 messages need not be kept for an absent client. */

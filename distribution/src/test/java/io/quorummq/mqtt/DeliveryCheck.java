@@ -69,7 +69,7 @@ final class DeliveryCheck {
                 .sorted(Comparator.comparing(copy -> !copy.isRequired))
                 .toList();
         var match = candidates.stream()
-                .filter(copy -> copy.recipients.get(session).contains(packet.flags()))
+                .filter(copy -> copy.allows(session, packet.flags()))
                 .findFirst();
         if (match.isEmpty()) {
             var renumbered = session.exchanges.values().stream()

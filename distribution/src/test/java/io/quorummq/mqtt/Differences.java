@@ -36,7 +36,8 @@ final class Differences {
                 }
             }
             for (var finding : theirs.findings()) {
-                if (MosquittoFault.metBy(theirs.steps().subList(0, finding.step())).isEmpty()) {
+                if (MosquittoFault.metBy(theirs.steps().subList(0, finding.step()))
+                        .isEmpty()) {
                     var example = Example.of(finding, origin, "QuorumMQ: " + ours.verdictAt(finding.step()));
                     ofMosquitto.merge(finding.deviation().rule(), example, Example::plus);
                 }

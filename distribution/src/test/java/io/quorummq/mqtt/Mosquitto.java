@@ -91,13 +91,13 @@ final class Mosquitto implements Broker, AutoCloseable {
 
     @Override
     public Duration patience(List<Object> steps) {
-        return Duration.ofSeconds(MosquittoFault.metBy(steps).isEmpty() ? Integer.getInteger("mp", 60) : 2);
+        return Duration.ofSeconds(MosquittoFault.metBy(steps).isEmpty() ? 60 : 2);
     }
 
-    /** Mosquitto saves its state only when it stops. It has no leader, so for a leader change its clients merely lose their connections. */
+    /** Mosquitto saves its state only when it stops. For any other interruption, its clients merely lose their connections. */
     @Override
     public void interrupt(Interruption kind) throws Exception {
-        if (kind.stopsAllNodes()) {
+        if (kind == Interruption.RESTART) {
             process.terminate();
             process.awaitExit(START_MAX).orElseThrow();
             process = start();

@@ -28,7 +28,7 @@ final class MosquittoComparisonIT {
     static final String PROPERTY = "quorummq.test.mqtt.";
 
     private static final Logger LOG = LoggerFactory.getLogger(MosquittoComparisonIT.class);
-    private static final Path REPORTS = Path.of("target", "mqtt-comparison");
+
     private static final int MINUTES = Integer.getInteger(PROPERTY + "minutes", 3);
     private static final int NODES = Integer.getInteger(PROPERTY + "nodes", 3);
     private static final int BATCHES_PER_ROUND = Integer.getInteger(PROPERTY + "batches", 3);
@@ -36,6 +36,7 @@ final class MosquittoComparisonIT {
     private static final int CPU_PERCENT = Integer.getInteger(PROPERTY + "cpu-percent", 50);
 
     private final long seed = TestSeed.get();
+    private final Path reports = Path.of("target", "mqtt-comparison", "seed-" + seed);
     private final Differences differences = new Differences();
     private final Instant start = Instant.now();
 
@@ -70,7 +71,8 @@ final class MosquittoComparisonIT {
             var setting = AddressSetting.values()[round % 3 == 0 ? 0 : 1 + (round - round / 3 - 1) % unusual];
             try (var product = new Product(directory.resolve("round-" + round), NODES, setting)) {
                 for (var i = 0;
-                        i < BATCHES_PER_ROUND && (i == 0 || MINUTES == 0 || Instant.now().isBefore(end));
+                        i < BATCHES_PER_ROUND
+                                && (i == 0 || MINUTES == 0 || Instant.now().isBefore(end));
                         i++) {
                     var number = round * 100 + i;
                     var batch = Batch.generate(seed, number, SCENARIOS_PER_BATCH, setting, interruptions(number));
@@ -103,12 +105,12 @@ final class MosquittoComparisonIT {
             }
             var origin = "-D" + TestSeed.PROPERTY + "=" + seed + options;
             if (differences.add(origin, product.setting(), batch.runOn(product), theirs.get())) {
-                product.keepLogs(REPORTS.resolve(name));
+                product.keepLogs(reports.resolve(name));
             }
         }
-        Files.createDirectories(REPORTS);
-        Files.writeString(REPORTS.resolve("quorummq.txt"), differences.productReport());
-        Files.writeString(REPORTS.resolve("mosquitto.txt"), differences.mosquittoReport());
+        Files.createDirectories(reports);
+        Files.writeString(reports.resolve("quorummq.txt"), differences.productReport());
+        Files.writeString(reports.resolve("mosquitto.txt"), differences.mosquittoReport());
     }
 
     /** Idles until this process and its children have used no more than their share of a processor. */
@@ -135,7 +137,10 @@ final class MosquittoComparisonIT {
     private void assertNoDifference() {
         LOG.info("{}", differences.summary());
         assertThat(differences.productReport()).as(differences.summary()).isEmpty();
-        // A rare fault of Mosquitto is no fault of the product. Frequent ones suggest that the specification was misread.
-        assertThat(differences.unexplainedRate()).as(differences.mosquittoReport()).isLessThan(0.01);
+        // A rare fault of Mosquitto is no fault of the product. Frequent ones suggest that the specification was
+        // misread.
+        assertThat(differences.unexplainedRate())
+                .as(differences.mosquittoReport())
+                .isLessThan(0.01);
     }
 }

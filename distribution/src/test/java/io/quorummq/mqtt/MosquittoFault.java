@@ -51,7 +51,8 @@ enum MosquittoFault {
                 var previous = connected.put(connect.client(), connect);
                 meet(NO_WILL_AT_TAKEOVER, previous != null && previous.will() != null && !connect.isCleanStart());
                 meet(RECEIVE_MAXIMUM, connect.receiveMax() > 0);
-                hasRetained |= connect.will() != null && connect.will().message().isRetained();
+                hasRetained |=
+                        connect.will() != null && connect.will().message().isRetained();
                 expiresAfter(connect.expiry());
                 if (connect.isCleanStart() && connect.expiry() != Interval.NONE) {
                     atRestart.add(SESSION_LOST_AT_RESTART);
@@ -59,7 +60,8 @@ enum MosquittoFault {
             } else if (step instanceof Step.Disconnect disconnect) {
                 var connect = Objects.requireNonNull(connected.remove(disconnect.client()));
                 var expiry = Objects.requireNonNullElse(disconnect.expiry(), connect.expiry());
-                var delay = connect.will() == null ? Interval.NONE : connect.will().delay();
+                var delay =
+                        connect.will() == null ? Interval.NONE : connect.will().delay();
                 meet(WILL_OUTLASTS_SESSION, delay.seconds > expiry.seconds);
                 expiresAfter(expiry);
             } else if (step instanceof Step.Subscribe subscribe) {
@@ -69,7 +71,7 @@ enum MosquittoFault {
                 meet(LAST_SECOND, publish.messages().get(0).expiry() == Interval.SHORT);
             } else if (step instanceof Interruption interruption) {
                 connected.clear();
-                met.addAll(interruption.stopsAllNodes() ? atRestart : Set.of());
+                met.addAll(interruption == Interruption.RESTART ? atRestart : Set.of());
             }
         }
 

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /** Converts between the values of a scenario and Netty's packets. The encoder omits properties for MQTT 3.1.1. */
 final class Packets {
-    /** Longer than any scenario, so that no connection times out. */
+    /** After a leader change, the product waits longer than this before it publishes a will. */
     private static final int KEEP_ALIVE_SECONDS = 3600;
 
     private static final byte WITH_WILL = 4;

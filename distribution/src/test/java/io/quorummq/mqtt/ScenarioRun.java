@@ -9,7 +9,6 @@ import static io.netty.handler.codec.mqtt.MqttMessageType.PUBREL;
 import static io.netty.handler.codec.mqtt.MqttMessageType.SUBACK;
 import static io.netty.handler.codec.mqtt.MqttMessageType.UNSUBACK;
 
-import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
@@ -43,10 +42,10 @@ final class ScenarioRun {
     private boolean isPublishUnfinished;
     private int lastSyncNumber = 60_000;
 
-    ScenarioRun(Scenario scenario, Broker broker, EventLoopGroup threads) {
+    ScenarioRun(Scenario scenario, Broker broker, Network network) {
         this.scenario = scenario;
         specification = new Specification(broker.setting());
-        clients = new Clients(scenario.name(), broker, threads, specification, history);
+        clients = new Clients(scenario.name(), broker, network, specification, history);
     }
 
     void runPhase(int phase) throws InterruptedException {
@@ -148,8 +147,8 @@ final class ScenarioRun {
         } else {
             sync();
             clients.listen(WAIT);
-            sync();
             specification.elapse();
+            sync();
         }
     }
 
@@ -199,7 +198,7 @@ final class ScenarioRun {
 
     private void mute(Connection connection) throws InterruptedException {
         connection.isMuted = true;
-        clients.ping(connection);
+        clients.flush(connection);
     }
 
     private void subscribe(Step.Subscribe step) throws InterruptedException {
@@ -246,7 +245,7 @@ final class ScenarioRun {
             }
         }
         if (messages.get(0).qos() == 0) {
-            clients.ping(connection);
+            clients.flush(connection);
         }
     }
 

@@ -131,8 +131,8 @@ public interface FeatureLevel {
     /** The level at which a shard tells another that a message is rejected because its body was not read. */
     int UNREAD_BODIES = 7;
 
-    /** The level at which the packet ids of MQTT's QoS 1 messages are stored. */
-    int MQTT_PACKET_IDS = 7;
+    /** The level at which an MQTT session stores the packet ids of QoS 1 messages, and may have a queue of its own. */
+    int MQTT_RESENDS = 7;
 
     /** The level at which a shard that looks for a name tells the other which ranges it knows. */
     int KNOWN_RANGES = 7;

@@ -63,7 +63,7 @@ public final class InternalSettings {
         return known.settings();
     }
 
-    /** Returns whether the address holds the subscriptions of MQTT sessions, or a retained message. */
+    /** Returns whether the address holds the state of MQTT sessions, or a retained message. */
     public static boolean isMqttState(String address) {
         return address.startsWith(MQTT_PREFIX);
     }

@@ -47,7 +47,7 @@ record MovedCopies(Queue queue, ActiveMQServer server, InstantSource clock) {
 
     /** Returns nothing if the message's address has no expiry address, or nothing is bound to that. */
     Optional<SimpleString> expiryTarget(MessageReference ref) throws Exception {
-        if (InternalSettings.isMqttState(queue.getAddress().toString())) {
+        if (InternalSettings.isMqttState(queue.getAddress().toString()) && !queue.isInternalQueue()) {
             return Optional.empty(); // A retained message has the address of its topic.
         }
         var origin = Objects.requireNonNullElse(ref.getMessage().getAddressSimpleString(), queue.getAddress());

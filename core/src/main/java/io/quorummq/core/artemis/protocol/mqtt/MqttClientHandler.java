@@ -157,7 +157,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
     private void attach(MqttClientSession session, ConnectRequest request) throws Exception {
         var topics = engine.topicsOf(request.user(), protocol.getPrefixes());
         var artemis = artemis();
-        var deliveries = new MqttDeliveryHandler(server, artemis, writer(), session, protocol);
+        var deliveries = new MqttDeliveryHandler(server, artemis, writer(), session, protocol, engine.sessionQueues());
         var publisher = new MqttPublishHandler(server, artemis, writer(), session, engine.retained(), protocol, topics);
         var spread = new SpreadSubscriber(server, artemis, protocol, session, engine, deliveries);
         attachment = new SessionAttachment(
@@ -215,11 +215,15 @@ final class MqttClientHandler extends MQTTProtocolHandler {
                 current.subscriber()
                         .subscribe((MqttSubscribeMessage) packet, super::act)
                         .ifPresent(writer()::send);
+                current.deliveries().openSessionQueue();
                 current.deliveries().resume();
             }
             case UNSUBSCRIBE ->
                 current.subscriber()
-                        .unsubscribe((MqttUnsubscribeMessage) packet, super::act)
+                        .unsubscribe(
+                                (MqttUnsubscribeMessage) packet,
+                                super::act,
+                                current.deliveries().sessionQueue())
                         .ifPresent(writer()::send);
             case DISCONNECT -> disconnect(packet, current.session());
             case CONNECT -> throw new PacketRejectedException(MQTTReasonCodes.PROTOCOL_ERROR, "CONNECT was sent twice");

@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.limit.StalledConnections;
 import io.quorummq.core.artemis.message.convert.DeferredWriter;
 import io.quorummq.core.artemis.message.convert.EncodingFailures;
+import io.quorummq.core.artemis.message.convert.RedeliveredReference;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -58,6 +59,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     private final PacketWriter writer;
     private final MqttClientSession session;
     private final PublishEncoder encoder;
+    private final SessionQueueFeeder sessionQueue;
     private final int defaultInFlightMax;
 
     /** The consumers that were denied credit. Their queues do not retry on their own. */
@@ -86,7 +88,8 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
             MqttSessionAccessor artemis,
             PacketWriter writer,
             MqttClientSession session,
-            MQTTProtocolManager protocol) {
+            MQTTProtocolManager protocol,
+            SessionQueues sessionQueues) {
         super(artemis.session(), artemis.connection(), protocol.getDefaultMaximumInFlightPublishMessages());
         this.server = server;
         this.storage = server.getStorageManager();
@@ -94,6 +97,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         this.writer = writer;
         this.session = session;
         this.encoder = new PublishEncoder(artemis, InstantSource.system());
+        this.sessionQueue = new SessionQueueFeeder(sessionQueues, storage, session, artemis, this::promptStarved);
         this.defaultInFlightMax = protocol.getDefaultMaximumInFlightPublishMessages();
         ((NettyConnection) artemis.connection().getTransportConnection())
                 .getChannel()
@@ -105,9 +109,20 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
      * Starts delivery after CONNACK. The messages of the previous connection return to their queues once its writes are
      * durable.
      */
-    void start() {
+    void start() throws Exception {
+        openSessionQueue();
         session.outgoing().released().forEach(this::sendRelease);
         writer.afterWrites(this::resume);
+    }
+
+    /** Must be called after each SUBSCRIBE, before deliveries resume. */
+    void openSessionQueue() throws Exception {
+        sessionQueue.open(
+                artemis.state().getSubscriptionItems().stream().anyMatch(SessionQueueFeeder::isSharedExactlyOnce));
+    }
+
+    SessionQueueFeeder sessionQueue() {
+        return sessionQueue;
     }
 
     /** Artemis would leave the client connected without its subscription, which a reconnect restores. */
@@ -138,17 +153,23 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
      */
     @Override
     public boolean hasCredits(ServerConsumer consumer, @Nullable MessageReference ref) {
-        if (canSend(ref)) {
+        if (sessionQueue.isCollecting(consumer)) {
+            return ref == null
+                    || consumer instanceof RemoteConsumer
+                    || session.outgoing().qosOf(keyOf(ref, consumer)) != null;
+        }
+        if (canSend(consumer, ref)) {
             return true;
         }
         starved.add(consumer);
-        return canSend(ref);
+        return canSend(consumer, ref);
     }
 
-    private boolean canSend(@Nullable MessageReference ref) {
+    private boolean canSend(ServerConsumer consumer, @Nullable MessageReference ref) {
+        var reserved = sessionQueue.isConsumer(consumer) ? 0 : sessionQueue.moving();
         return pauses.get() == 0
                 && !hasWaiting
-                && (ref == null || !ref.isDurable() || session.outgoing().inFlight() < inFlightMax());
+                && (ref == null || !ref.isDurable() || session.outgoing().inFlight() + reserved < inFlightMax());
     }
 
     /** Leaves the other messages to the other subscribers of a queue. One is always needed, because it may have QoS 0. */
@@ -174,39 +195,83 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     @Override
     public synchronized int sendMessage(MessageReference ref, ServerConsumer consumer, int deliveryCount) {
         try {
-            var subscription = subscriptionOf(consumer);
-            if (subscription == null) {
-                consumer.individualCancel(ref.getMessageID(), false);
-                return 1;
-            }
-            var key = keyOf(ref, consumer);
-            var earlierQos = deliveryCount > 1 ? session.outgoing().qosOf(key) : null;
-            MqttPublishMessage packet;
-            try {
-                var message = ref.getMessage().toCore();
-                packet = earlierQos == null && isUnwanted(message, subscription)
-                        ? null
-                        : encoder.encode(message, subscription, earlierQos, deliveryCount > 1);
-            } catch (RuntimeException e) {
-                EncodingFailures.report(e);
-                return 0;
-            }
-            // MQTT treats a message that exceeds the client's maximum packet size as delivered.
-            var isDelivered = packet == null || packet.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE;
-            if (packet != null) {
-                var delivery = new OutgoingPackets.Delivery(consumer, ref.getMessageID(), key);
-                waiting.add(new PendingPublish(packet, delivery));
-                sendWaiting();
-            }
-            if (isDelivered) {
-                acknowledgeUnconfirmed(ref, consumer);
-            }
+            return sessionQueue.isConsumer(consumer)
+                    ? sendFromSessionQueue(ref, consumer)
+                    : sendFromSubscription(ref, consumer, deliveryCount > 1);
         } catch (Exception e) {
             LOG.warn(
                     "Failed to send message {} to the MQTT client at {}. It is redelivered when the client reconnects",
                     ref.getMessageID(),
                     artemis.connection().getRemoteAddress(),
                     e);
+            return 1;
+        }
+    }
+
+    private int sendFromSubscription(MessageReference ref, ServerConsumer consumer, boolean isRedelivery)
+            throws Exception {
+        var subscription = subscriptionOf(consumer);
+        if (subscription == null) {
+            consumer.individualCancel(ref.getMessageID(), false);
+            return 1;
+        }
+        var delivery = new OutgoingPackets.Delivery(consumer, ref.getMessageID(), keyOf(ref, consumer));
+        if (sessionQueue.isCollecting(consumer)) {
+            // Any other message returns to its queue when the consumer closes.
+            if (session.outgoing().qosOf(delivery.key()) != null) {
+                sessionQueue.move(RedeliveredReference.stored(ref), consumer, subscription, delivery.key());
+            }
+            return 1;
+        }
+        var earlierQos = isRedelivery ? session.outgoing().qosOf(delivery.key()) : null;
+        if (earlierQos == null && isUnwanted(ref.getMessage(), subscription)) {
+            acknowledgeUnconfirmed(ref, consumer);
+            return 1;
+        }
+        var isMoved = earlierQos == null
+                && SessionQueueFeeder.isSharedExactlyOnce(subscription)
+                && PublishEncoder.qosOf(ref.getMessage()) == MqttQoS.EXACTLY_ONCE.value()
+                && sessionQueue.move(RedeliveredReference.stored(ref), consumer, subscription, null);
+        return isMoved ? 1 : send(ref, delivery, subscription, earlierQos, isRedelivery);
+    }
+
+    private int sendFromSessionQueue(MessageReference ref, ServerConsumer consumer) throws Exception {
+        var origin = SessionQueues.Origin.of(RedeliveredReference.stored(ref).getMessage());
+        var key = origin.sent() == null ? keyOf(ref, consumer) : origin.sent();
+        var delivery = new OutgoingPackets.Delivery(consumer, ref.getMessageID(), key);
+        if (session.outgoing().reassign(delivery)) {
+            return 1;
+        }
+        var earlierQos = session.outgoing().qosOf(key);
+        if (earlierQos == null && origin.sent() != null) {
+            acknowledgeUnconfirmed(ref, consumer); // The client has acknowledged the original.
+            return 1;
+        }
+        return send(ref, delivery, origin.subscription(), earlierQos, false);
+    }
+
+    private int send(
+            MessageReference ref,
+            OutgoingPackets.Delivery delivery,
+            SubscriptionItem subscription,
+            @Nullable MqttQoS earlierQos,
+            boolean isRedelivery)
+            throws Exception {
+        MqttPublishMessage packet;
+        try {
+            packet = encoder.encode(ref.getMessage().toCore(), subscription, earlierQos, isRedelivery);
+        } catch (RuntimeException e) {
+            EncodingFailures.report(e);
+            return 0;
+        }
+        // MQTT treats a message that exceeds the client's maximum packet size as delivered.
+        var isDelivered = packet == null || packet.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE;
+        if (packet != null) {
+            waiting.add(new PendingPublish(packet, delivery));
+            sendWaiting();
+        }
+        if (isDelivered) {
+            acknowledgeUnconfirmed(ref, delivery.consumer());
         }
         return 1;
     }

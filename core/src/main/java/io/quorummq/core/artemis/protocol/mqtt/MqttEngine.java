@@ -45,6 +45,7 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
     private final MqttSessionJournal journal;
     private final SubscriptionStore subscriptions;
     private final RetainedMessages retained;
+    private final SessionQueues sessionQueues;
     private final SubscriptionQueues queues;
     private final SpreadSubscriptions spread;
     private final MqttSessionRegistry sessions;
@@ -71,12 +72,14 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
         this.refusals = new RejectionLog("MQTT request", context.clock());
         this.journal = new MqttSessionJournal(server, context.level(), context.unreadableItems(), new Random());
         this.subscriptions = new SubscriptionStore(server);
+        this.sessionQueues = new SessionQueues(server, context.level(), subscriptions);
         this.retained = new RetainedMessages(server, security.owners());
         this.queues = new SubscriptionQueues(server, subscriptions, retained);
         this.spread = new SpreadSubscriptions(subscriptions, security.owners(), () -> context.part(RemoteEngine.class));
         this.sessions = new MqttSessionRegistry(
                 server,
                 journal,
+                sessionQueues,
                 spread,
                 new MqttSessionOwnershipPolicy(
                         subscriptions,
@@ -92,12 +95,12 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
 
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(new SubscriptionStoreGuard());
+        return List.of(new SubscriptionStoreGuard(sessionQueues));
     }
 
     @Override
     public SendStep sendStep() {
-        return new SubscriptionStoreGuard();
+        return new SubscriptionStoreGuard(sessionQueues);
     }
 
     @Override
@@ -200,6 +203,10 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
 
     SpreadSubscriptions spread() {
         return spread;
+    }
+
+    SessionQueues sessionQueues() {
+        return sessionQueues;
     }
 
     RetainedMessages retained() {

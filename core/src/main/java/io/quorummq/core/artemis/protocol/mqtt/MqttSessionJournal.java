@@ -93,7 +93,7 @@ final class MqttSessionJournal {
 
     /** Returns whether the packet ids of the session's QoS 1 messages must be stored. */
     boolean storesQos1(MqttClientSession session) {
-        return survivesFailover(session) && level.allows(FeatureLevel.MQTT_PACKET_IDS);
+        return survivesFailover(session) && level.allows(FeatureLevel.MQTT_RESENDS);
     }
 
     private static boolean survivesFailover(MqttClientSession session) {

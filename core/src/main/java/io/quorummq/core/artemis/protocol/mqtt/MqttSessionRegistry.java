@@ -36,6 +36,7 @@ final class MqttSessionRegistry {
 
     private final ActiveMQServer server;
     private final MqttSessionJournal journal;
+    private final SessionQueues queues;
     private final SubscriptionStore subscriptions;
     private final SpreadSubscriptions spread;
     private final MqttSessionOwnershipPolicy ownership;
@@ -52,6 +53,7 @@ final class MqttSessionRegistry {
     MqttSessionRegistry(
             ActiveMQServer server,
             MqttSessionJournal journal,
+            SessionQueues queues,
             SpreadSubscriptions spread,
             MqttSessionOwnershipPolicy ownership,
             WillPublisher wills,
@@ -59,6 +61,7 @@ final class MqttSessionRegistry {
             long idleBytesMax) {
         this.server = server;
         this.journal = journal;
+        this.queues = queues;
         this.subscriptions = spread.store();
         this.spread = spread;
         this.ownership = ownership;
@@ -106,6 +109,7 @@ final class MqttSessionRegistry {
             }
             journal.report(session, "subscriptions", "the stored topic filters cannot be decoded");
         }
+        queues.load(sessions.values());
     }
 
     /** Returns the credentials that own a session which outlives its connection. */
@@ -300,6 +304,7 @@ final class MqttSessionRegistry {
         subscriptions.delete(session.clientId(), session.isInSubscriptionStore);
         session.isInSubscriptionStore = false;
         session.hasSubscriptions = false;
+        queues.abandon(session);
         session.state = null;
         journal.clearReports(session);
         var tx = journal.begin();
@@ -355,6 +360,9 @@ final class MqttSessionRegistry {
      */
     void scan(BooleanSupplier isClosed) {
         var now = clock.millis();
+        if (!isClosed.getAsBoolean()) {
+            queues.deleteAbandoned();
+        }
         var idle = new ArrayList<SessionRecord>();
         for (var session : sessions.values()) {
             var state = session.state;

@@ -26,8 +26,11 @@ import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,7 +265,8 @@ final class MqttSubscribeHandler {
     }
 
     /** Handles UNSUBSCRIBE and returns the UNSUBACK, or empty if Artemis has closed the connection. */
-    Optional<MqttMessage> unsubscribe(MqttUnsubscribeMessage packet, Consumer<MqttMessage> artemisHandler)
+    Optional<MqttMessage> unsubscribe(
+            MqttUnsubscribeMessage packet, Consumer<MqttMessage> artemisHandler, SessionQueueFeeder sessionQueue)
             throws Exception {
         var filters = new ArrayList<String>();
         for (var filter : packet.payload().topics()) {
@@ -272,11 +276,27 @@ final class MqttSubscribeHandler {
                 packet.fixedHeader(), packet.idAndPropertiesVariableHeader(), new MqttUnsubscribePayload(filters));
         // Stop deliveries first. Closing a consumer during a QoS 0 delivery would block both for 30 seconds.
         artemis.serverSession().stop();
+        for (var filter : filters) {
+            var item = artemis.state().getSubscriptionItem(filter);
+            if (item != null && hasOwnQueue(item)) {
+                sessionQueue.collect(
+                        (ServerConsumerImpl) item.getConsumer(), engine.spread().shards());
+            }
+        }
         spread.unsubscribe(filters, () -> delegateToArtemis(artemisHandler, resolved));
         var result = Optional.ofNullable(response);
         artemis.serverSession().start();
         store();
         return result;
+    }
+
+    /** A subscriber to a queue returns its messages to that. */
+    private boolean hasOwnQueue(SubscriptionItem item) {
+        var name = engine.subscriptions()
+                .queueName(session.clientId(), item.getSubscription().topicFilter());
+        return item.getConsumer() != null
+                && name.equals(
+                        CompositeAddress.extractQueueName(item.getConsumer().getQueueName()));
     }
 
     private Optional<MqttMessage> delegateToArtemis(Consumer<MqttMessage> artemisHandler, MqttMessage request) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -119,6 +120,30 @@ final class OutgoingPackets {
         interrupted
                 .computeIfAbsent(exchange.message.queueId(), id -> new HashSet<>())
                 .add(exchange);
+    }
+
+    /** Makes a moved message take the place of its original, and returns whether that was in flight. */
+    synchronized boolean reassign(Delivery delivery) {
+        var exchange = byMessage.get(delivery.key());
+        if (exchange == null || exchange.delivery == null) {
+            return false;
+        }
+        exchange.delivery = delivery;
+        return true;
+    }
+
+    /** Returns whether any message is unacknowledged, on this connection or an earlier one. */
+    synchronized boolean hasUnacknowledged() {
+        return !byMessage.isEmpty();
+    }
+
+    /** Returns the ids of the messages that a consumer has sent, and that the client has not acknowledged. */
+    synchronized List<Long> sentBy(ServerConsumer consumer) {
+        return byPacketId.values().stream()
+                .flatMap(exchange -> Stream.ofNullable(exchange.delivery))
+                .filter(delivery -> delivery.consumer().equals(consumer))
+                .map(Delivery::messageId)
+                .toList();
     }
 
     /** Returns the QoS with which a message has been sent, or null unless its exchange is unfinished. */

@@ -121,7 +121,7 @@ final class PublishEncoder {
     }
 
     /** A message from another protocol gets the QoS of the subscription. */
-    private static int qosOf(Message message) {
+    static int qosOf(Message message) {
         return message.containsProperty(MQTTUtil.MQTT_QOS_LEVEL_KEY)
                 ? message.getIntProperty(MQTTUtil.MQTT_QOS_LEVEL_KEY)
                 : MqttQoS.EXACTLY_ONCE.value();

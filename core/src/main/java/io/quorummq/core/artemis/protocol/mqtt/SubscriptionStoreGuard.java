@@ -14,28 +14,33 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Prevents clients of any protocol from modifying the queue that stores the subscriptions of all MQTT sessions. */
-final class SubscriptionStoreGuard implements SendStep, ActiveMQServerConsumerPlugin {
+/** Prevents clients of any protocol from modifying the queues that store the state of MQTT sessions. */
+record SubscriptionStoreGuard(SessionQueues sessionQueues) implements SendStep, ActiveMQServerConsumerPlugin {
     private static final SimpleString STORE = SimpleString.of(MQTTUtil.MQTT_SESSION_STORE);
 
     @Override
     public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address)
             throws ActiveMQException {
-        if (address.startsWith(STORE) && STORE.equals(CompositeAddress.extractAddressName(address))) {
-            throw rejection();
+        if (isReserved(address)) {
+            throw rejection(address);
         }
+    }
+
+    static boolean isReserved(SimpleString address) {
+        return address.startsWith(SessionQueues.PREFIX)
+                || (address.startsWith(STORE) && STORE.equals(CompositeAddress.extractAddressName(address)));
     }
 
     @Override
     public void beforeCreateConsumer(
             long id, QueueBinding binding, SimpleString filter, boolean browseOnly, boolean supportLargeMessage)
             throws ActiveMQException {
-        if (!browseOnly && STORE.equals(binding.getUniqueName())) {
-            throw rejection();
+        if (!browseOnly && isReserved(binding.getUniqueName()) && !sessionQueues.isOwnConsumer(id)) {
+            throw rejection(binding.getAddress());
         }
     }
 
-    private static ActiveMQException rejection() {
-        return new ActiveMQSecurityException("Address " + STORE + " is reserved for the state of MQTT sessions");
+    private static ActiveMQException rejection(SimpleString address) {
+        return new ActiveMQSecurityException("Address " + address + " is reserved for the state of MQTT sessions");
     }
 }

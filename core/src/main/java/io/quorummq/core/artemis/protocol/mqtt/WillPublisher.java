@@ -16,7 +16,6 @@ import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
@@ -73,7 +72,7 @@ record WillPublisher(
     private void route(Message message, String owner, Transaction tx) throws Exception {
         var address = CompositeAddress.extractAddressName(message.getAddressSimpleString());
         var queue = CompositeAddress.extractQueueName(message.getAddressSimpleString());
-        if (InternalQueues.of(queue).isPresent() || address.toString().equals(MQTTUtil.MQTT_SESSION_STORE)) {
+        if (InternalQueues.of(queue).isPresent() || SubscriptionStoreGuard.isReserved(address)) {
             throw new ActiveMQSecurityException(
                     "address " + address + " is reserved for the broker, so no will can be sent to it");
         }

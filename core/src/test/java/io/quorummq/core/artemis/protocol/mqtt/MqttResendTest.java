@@ -2,9 +2,13 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBACK;
+import static io.netty.handler.codec.mqtt.MqttMessageType.PUBCOMP;
+import static io.netty.handler.codec.mqtt.MqttMessageType.PUBREC;
+import static io.netty.handler.codec.mqtt.MqttMessageType.PUBREL;
 import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_3_1_1;
 import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_5;
 import static io.quorummq.core.artemis.engine.RawMqttClient.body;
+import static io.quorummq.core.artemis.engine.RawMqttClient.clean;
 import static io.quorummq.core.artemis.engine.RawMqttClient.message;
 import static io.quorummq.core.artemis.engine.RawMqttClient.persistent;
 import static io.quorummq.core.artemis.engine.RawMqttClient.property;
@@ -14,18 +18,25 @@ import static org.awaitility.Awaitility.await;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.MqttTestFixture;
+import io.quorummq.core.artemis.engine.RawMqttClient;
 import io.quorummq.core.artemis.engine.TestEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an MQTT client gets its unacknowledged messages again, with their original packet ids. */
+@Tag("slow")
 final class MqttResendTest {
     private static MqttTestFixture mqtt;
     private static Path home;
@@ -118,6 +129,96 @@ final class MqttResendTest {
 
         worker = mqtt.connect(connect);
         assertThat(List.of(idOf(worker.receive()), idOf(worker.receive()))).isEqualTo(ids);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void messageThatWasSentBeforeUnsubscribingIsResent(int qos) throws Exception {
+        checkResendAfterUnsubscribing(mqtt, "left" + qos, qos, mqtt.engine::restart);
+    }
+
+    private static void checkResendAfterUnsubscribing(MqttTestFixture mqtt, String topic, int qos, Runnable outage)
+            throws Exception {
+        var connect = persistent(MQTT_5, topic.replace('/', '-'));
+        var client = mqtt.connect(connect);
+        client.subscribe(topic + "/#", qos);
+        var publisher = mqtt.connect();
+        publisher.send(message(topic + "/a", qos, "acknowledged").build());
+        var acknowledged = idOf(client.receive());
+        publisher.send(message(topic + "/b", qos, "kept").messageId(2).build());
+        var kept = idOf(client.receive());
+
+        client.unsubscribe(topic + "/#");
+        acknowledge(client, qos, acknowledged);
+        client.disconnect();
+        outage.run();
+
+        client = mqtt.connect(connect);
+        var again = client.receive();
+        assertThat(List.<Object>of(again.variableHeader().topicName(), body(again), idOf(again)))
+                .containsExactly(topic + "/b", "kept", kept);
+        acknowledge(client, qos, kept);
+        client.disconnect();
+        client = mqtt.connect(connect);
+        client.subscribe(topic, 1);
+        assertThat(client.takeAll(topic)).isEmpty();
+    }
+
+    @Test
+    void sharedQos2MessageStaysWithItsSession() throws Exception {
+        checkSharedQos2(mqtt, "pinned", mqtt.engine::restart);
+    }
+
+    private static void checkSharedQos2(MqttTestFixture mqtt, String topic, Runnable outage) throws Exception {
+        var connect = persistent(MQTT_5, "chosen");
+        var chosen = mqtt.connect(connect);
+        chosen.subscribe("$share/team/" + topic, 2);
+        var publisher = mqtt.connect();
+        publisher.send(message(topic, 2, "completed").build());
+        var completed = idOf(chosen.receive());
+        publisher.send(message(topic, 2, "abandoned").messageId(2).build());
+        chosen.receive();
+        chosen.close();
+        outage.run();
+        var other = mqtt.connect();
+        other.subscribe("$share/team/" + topic, 2);
+        assertThat(other.takeAll(topic)).isEmpty();
+
+        chosen = mqtt.connect(connect);
+        assertThat(idOf(chosen.receive())).isEqualTo(completed);
+        acknowledge(chosen, 2, completed);
+        mqtt.connect(clean(MQTT_5, "chosen"));
+
+        assertThat(mqtt.engine.take("DLQ", 1)).containsExactly("abandoned");
+        assertThat(other.takeAll(topic)).isEmpty();
+        other.disconnect();
+    }
+
+    @Test
+    void messagesOfAnotherShardAreResentAlike(@TempDir Path directory) throws Exception {
+        var fixtures = new ArrayList<MqttTestFixture>();
+        try (var shards = LinkedShards.start(
+                directory,
+                each -> {
+                    fixtures.add(new MqttTestFixture(each, xml -> xml));
+                    return fixtures.get(fixtures.size() - 1).engine;
+                },
+                "far")) {
+            // A split would have given the shard its own range of ids.
+            var storage = shards.shard(1).server().getStorageManager();
+            IntStream.range(0, 1_000_000).forEach(unused -> storage.generateID());
+
+            checkResendAfterUnsubscribing(fixtures.get(0), "far/left", 2, () -> {});
+            checkSharedQos2(fixtures.get(0), "far/pinned", () -> {});
+        }
+    }
+
+    private static void acknowledge(RawMqttClient client, int qos, int id) throws IOException {
+        client.send(qos == 1 ? PUBACK : PUBREC, id);
+        if (qos == 2) {
+            client.expect(PUBREL);
+            client.send(PUBCOMP, id);
+        }
     }
 
     private static int idOf(MqttPublishMessage message) {

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.quorummq.core.artemis.feature.remote.MqttShards;
+import io.quorummq.core.artemis.protocol.mqtt.OutgoingPackets.MessageKey;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves messages from the subscriptions of one connection to {@linkplain SessionQueues the queue of its session}. */
+final class SessionQueueFeeder {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionQueueFeeder.class);
+
+    private final SessionQueues queues;
+    private final StorageManager storage;
+    private final MqttClientSession session;
+    private final MqttSessionAccessor artemis;
+    private final Runnable onArrival;
+    private final AtomicInteger moving = new AtomicInteger();
+    private volatile @Nullable ServerConsumer consumer;
+
+    /** The consumer of a subscription that is ending, whose unacknowledged messages are being collected. */
+    private volatile @Nullable ServerConsumer ending;
+
+    private final AtomicInteger collected = new AtomicInteger();
+
+    SessionQueueFeeder(
+            SessionQueues queues,
+            StorageManager storage,
+            MqttClientSession session,
+            MqttSessionAccessor artemis,
+            Runnable onArrival) {
+        this.queues = queues;
+        this.storage = storage;
+        this.session = session;
+        this.artemis = artemis;
+        this.onArrival = onArrival;
+    }
+
+    /** Returns whether the subscription's QoS 2 messages pass through the session's queue. */
+    static boolean isSharedExactlyOnce(SubscriptionItem item) {
+        var subscription = item.getSubscription();
+        return subscription.qualityOfService() == MqttQoS.EXACTLY_ONCE
+                && MQTTUtil.isSharedSubscription(subscription.topicFilter());
+    }
+
+    /** Consumes from the session's queue, if it exists or is needed. The caller must hold the session's lock. */
+    void open(boolean isNeeded) throws Exception {
+        if (consumer == null) {
+            var opened = queues.open(session, artemis.serverSession(), isNeeded);
+            consumer = opened;
+            if (opened != null) {
+                opened.setStarted(true);
+            }
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    boolean isConsumer(ServerConsumer other) {
+        return other == consumer;
+    }
+
+    /**
+     * Moves the unacknowledged messages of a stopped subscription that is about to end. They are delivered again for that,
+     * because those of another shard or an earlier connection are not at hand. The caller must hold the session's lock.
+     */
+    void collect(ServerConsumerImpl from, MqttShards shards) throws Exception {
+        if (!session.isPersistent() || !session.outgoing().hasUnacknowledged() || !queues.isAllowed()) {
+            return;
+        }
+        open(true);
+        ending = from;
+        try {
+            for (var messageId : session.outgoing().sentBy(from)) {
+                from.individualCancel(messageId, false);
+            }
+            from.setStarted(true);
+            // The first round may only bring what another shard had sent ahead.
+            var idleRounds = 0;
+            while (idleRounds < 2) {
+                var done = new CompletableFuture<Void>();
+                from.forceDelivery(0, () -> session.afterWrites(() -> done.complete(null)));
+                shards.block(done);
+                idleRounds = collected.getAndSet(0) == 0 ? idleRounds + 1 : 0;
+            }
+        } finally {
+            from.setStarted(false);
+            ending = null;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    boolean isCollecting(ServerConsumer from) {
+        return from == ending;
+    }
+
+    /** Returns the number of messages that have not been offered to the client yet. */
+    int moving() {
+        return moving.get();
+    }
+
+    /**
+     * Moves a message that a consumer holds. Returns false if it has to stay, as on a full disk.
+     *
+     * @param sent the key of the message, if it has been sent already
+     */
+    boolean move(MessageReference ref, ServerConsumer from, SubscriptionItem subscription, @Nullable MessageKey sent)
+            throws Exception {
+        var target = consumer;
+        if (target == null) {
+            return false;
+        }
+        var queue = target.getQueue();
+        var tx = new TransactionImpl(storage);
+        try {
+            session.inContext(
+                    () -> queues.add(ref.getMessage(), new SessionQueues.Origin(subscription, sent), queue, tx));
+        } catch (Exception e) {
+            LOG.debug("Failed to move message {} to queue {}", ref.getMessageID(), queue.getName(), e);
+            session.inContext(tx::tryRollback);
+            return false;
+        }
+        session.inContext(() -> {
+            from.individualAcknowledge(tx, ref.getMessageID());
+            tx.commit();
+        });
+        moving.incrementAndGet();
+        if (sent != null) {
+            collected.incrementAndGet();
+        }
+        // The queue's executor offers the message first.
+        session.afterWrites(() -> queue.getExecutor().execute(() -> {
+            moving.decrementAndGet();
+            onArrival.run();
+        }));
+        return true;
+    }
+}

@@ -64,6 +64,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -396,7 +397,13 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
             throws Exception {
         // A consumer can arrive after Artemis has found the queue unused.
         var disconnects = closesConsumers || ifUnused;
-        RunnableEx deletion = () -> super.destroyQueue(name, client, ifUnused, disconnects, withAddress, ifEmpty);
+        RunnableEx deletion = () -> {
+            try {
+                super.destroyQueue(name, client, ifUnused, disconnects, withAddress, ifEmpty);
+            } catch (ActiveMQAddressDoesNotExistException deletedMeanwhile) {
+                // The periodic scan has auto-deleted the address first.
+            }
+        };
         var queue = ifEmpty ? locateQueue(name) : null;
         if (queue == null) {
             deletion.run();

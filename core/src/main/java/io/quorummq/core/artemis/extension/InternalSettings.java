@@ -19,6 +19,10 @@ public final class InternalSettings {
     private static final String MQTT_PREFIX = "$sys.mqtt.";
     private static final String MQTT_SESSIONS = MQTT_PREFIX + "sessions";
     private static final String MIRROR_PREFIX = "$ACTIVEMQ_ARTEMIS_MIRROR";
+
+    /** Begins the filter that Artemis gives to the queue of every MQTT subscription. */
+    private static final SimpleString MQTT_SELECTOR = SimpleString.of("NOT ((AMQAddress = '");
+
     private static final int QUEUE_BUFFER_MESSAGES = 64;
     private static final int OUTBOX_MEMORY_BYTES = 20 << 20;
     private static final int MEMORY_MESSAGES = 20_000;
@@ -74,6 +78,11 @@ public final class InternalSettings {
         var isInternal = InternalQueues.of(queue.getName()).isPresent()
                 || isMqttState(queue.getAddress().toString())
                 || name.startsWith(MIRROR_PREFIX);
+        var filter = queue.getFilterString();
+        if (queue.getRoutingType() == RoutingType.MULTICAST && filter != null && filter.startsWith(MQTT_SELECTOR)) {
+            // It belongs to a session, whose client is told that its subscriptions still exist.
+            queue.setAutoDelete(false);
+        }
         if (isInternal) {
             var isLastValue = name.equals(MQTT_SESSIONS);
             queue.setLastValue(isLastValue)

@@ -30,6 +30,7 @@ final class InternalSettingsTest {
               <default-consumers-before-dispatch>5</default-consumers-before-dispatch>
               <default-purge-on-no-consumers>true</default-purge-on-no-consumers>
               <auto-delete-queues>true</auto-delete-queues>
+              <auto-delete-created-queues>true</auto-delete-created-queues>
               <auto-delete-queues-message-count>-1</auto-delete-queues-message-count>
               <auto-delete-queues-skip-usage-check>true</auto-delete-queues-skip-usage-check>
               <max-size-bytes>1</max-size-bytes>

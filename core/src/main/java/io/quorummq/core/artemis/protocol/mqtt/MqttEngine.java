@@ -16,7 +16,6 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledFuture;
@@ -70,7 +69,7 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
         this.context = context;
         this.texts = texts;
         this.refusals = new RejectionLog("MQTT request", context.clock());
-        this.journal = new MqttSessionJournal(server, context.level(), context.unreadableItems(), new Random());
+        this.journal = new MqttSessionJournal(server, context.level(), context.unreadableItems());
         this.subscriptions = new SubscriptionStore(server);
         this.sessionQueues = new SessionQueues(server, context.level(), subscriptions);
         this.retained = new RetainedMessages(server, security.owners());

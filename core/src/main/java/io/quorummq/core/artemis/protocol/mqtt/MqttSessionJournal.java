@@ -13,12 +13,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
@@ -44,12 +42,10 @@ final class MqttSessionJournal {
     private final ActiveMQServer server;
     private final FeatureLevel level;
     private final UnreadableItems unreadable;
-    private final RandomGenerator random;
     private final List<RecordInfo> loadedSessions = new ArrayList<>();
     private final List<RecordInfo> loadedPackets = new ArrayList<>();
 
-    MqttSessionJournal(ActiveMQServer server, FeatureLevel level, UnreadableItems unreadable, RandomGenerator random) {
-        this.random = random;
+    MqttSessionJournal(ActiveMQServer server, FeatureLevel level, UnreadableItems unreadable) {
         this.unreadable = unreadable;
         this.server = server;
         this.level = level;
@@ -161,10 +157,13 @@ final class MqttSessionJournal {
      */
     Collection<MqttClientSession> restore(Function<String, MqttClientSession> create) throws Exception {
         var sessions = new LinkedHashMap<Long, MqttClientSession>();
+        // Below the level, the packet ids in use are unknown. That leader has counted from 1, or has made another
+        // guess.
+        var unlikelyId =
+                Short.MAX_VALUE + Math.floorMod(server.getStorageManager().generateID() * 7919, Short.MAX_VALUE);
         for (var record : loadedSessions) {
             var session = restoreSession(record, create);
-            // Below the level, the ids in use are unknown. That leader has counted from 1, or has made the same guess.
-            session.outgoing().continueAfter(random.nextInt(Short.MAX_VALUE, MQTTUtil.TWO_BYTE_INT_MAX));
+            session.outgoing().continueAfter(unlikelyId);
             sessions.put(Objects.requireNonNull(session.state).id(), session);
         }
         var tx = begin();

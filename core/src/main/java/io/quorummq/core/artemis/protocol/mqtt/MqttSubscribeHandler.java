@@ -29,7 +29,6 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
-import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -279,8 +278,7 @@ final class MqttSubscribeHandler {
         for (var filter : filters) {
             var item = artemis.state().getSubscriptionItem(filter);
             if (item != null && hasOwnQueue(item)) {
-                sessionQueue.collect(
-                        (ServerConsumerImpl) item.getConsumer(), engine.spread().shards());
+                sessionQueue.collect(item, engine.spread().shards());
             }
         }
         spread.unsubscribe(filters, () -> delegateToArtemis(artemisHandler, resolved));

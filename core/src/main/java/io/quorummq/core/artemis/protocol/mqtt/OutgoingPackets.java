@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -137,13 +136,15 @@ final class OutgoingPackets {
         return !byMessage.isEmpty();
     }
 
-    /** Returns the ids of the messages that a consumer has sent, and that the client has not acknowledged. */
-    synchronized List<Long> sentBy(ServerConsumer consumer) {
-        return byPacketId.values().stream()
-                .flatMap(exchange -> Stream.ofNullable(exchange.delivery))
-                .filter(delivery -> delivery.consumer().equals(consumer))
-                .map(Delivery::messageId)
-                .toList();
+    /** Returns the messages that a consumer has sent and the client has not acknowledged, by their ids in that consumer. */
+    synchronized Map<Long, MessageKey> sentBy(ServerConsumer consumer) {
+        var sent = new LinkedHashMap<Long, MessageKey>();
+        for (var exchange : byPacketId.values()) {
+            if (exchange.delivery != null && exchange.delivery.consumer().equals(consumer)) {
+                sent.put(exchange.delivery.messageId(), exchange.message);
+            }
+        }
+        return sent;
     }
 
     /** Returns the QoS with which a message has been sent, or null unless its exchange is unfinished. */

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.quorummq.core.artemis.feature.remote.MqttShards;
+import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.protocol.mqtt.OutgoingPackets.MessageKey;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -71,18 +72,31 @@ final class SessionQueueFeeder {
     }
 
     /**
-     * Moves the unacknowledged messages of a stopped subscription that is about to end. They are delivered again for that,
-     * because those of another shard or an earlier connection are not at hand. The caller must hold the session's lock.
+     * Moves the unacknowledged messages of a stopped subscription that is about to end. Those of another shard or an earlier
+     * connection are not at hand, and are delivered again for that. The caller must hold the session's lock.
      */
-    void collect(ServerConsumerImpl from, MqttShards shards) throws Exception {
-        if (!session.isPersistent() || !session.outgoing().hasUnacknowledged() || !queues.isAllowed()) {
+    void collect(SubscriptionItem subscription, MqttShards shards) throws Exception {
+        var from = (ServerConsumerImpl) subscription.getConsumer();
+        var isRemote = from instanceof RemoteConsumer;
+        // Another shard would deliver the messages of a shared subscription to any member.
+        var isNeeded =
+                MQTTUtil.isSharedSubscription(subscription.getSubscription().topicFilter())
+                        ? !isRemote
+                        : session.isPersistent();
+        if (!isNeeded || !session.outgoing().hasUnacknowledged() || !queues.isAllowed()) {
             return;
         }
         open(true);
         ending = from;
         try {
-            for (var messageId : session.outgoing().sentBy(from)) {
-                from.individualCancel(messageId, false);
+            var sent = session.outgoing().sentBy(from);
+            for (var ref : from.getDeliveringMessages()) {
+                var key = sent.get(ref.getMessageID());
+                if (key != null && isRemote) {
+                    from.individualCancel(ref.getMessageID(), false);
+                } else if (key != null) {
+                    move(ref, from, subscription, key);
+                }
             }
             from.setStarted(true);
             // The first round may only bring what another shard had sent ahead.

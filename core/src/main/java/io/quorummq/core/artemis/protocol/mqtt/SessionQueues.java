@@ -13,6 +13,7 @@ import io.quorummq.core.artemis.protocol.mqtt.OutgoingPackets.MessageKey;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -96,7 +98,7 @@ final class SessionQueues {
         return client.createConsumer(consumerId, name, null, 0, false, false, -1, false);
     }
 
-    /** Adds a copy of a message to a session's queue. */
+    /** Adds a copy of a message to a queue. */
     void add(Message message, Origin origin, Queue queue, Transaction tx) throws Exception {
         var storage = server.getStorageManager();
         var copy = MessageCopier.copy(message, storage.generateID());
@@ -113,12 +115,12 @@ final class SessionQueues {
     }
 
     void deleteAbandoned() {
-        for (var name : abandoned) {
+        for (var name : List.copyOf(abandoned)) {
             try {
                 var queue = server.locateQueue(name);
                 if (queue == null) {
                     abandoned.remove(name);
-                } else if (deadLetterShared(queue)) {
+                } else if (passOnShared(queue)) {
                     server.destroyQueue(name, null, false, true, true);
                 }
             } catch (Exception e) {
@@ -128,7 +130,7 @@ final class SessionQueues {
     }
 
     /** Returns false if a message is still on its way back to the queue, or if the dead-letter queue is full. */
-    private boolean deadLetterShared(Queue queue) throws Exception {
+    private boolean passOnShared(Queue queue) throws Exception {
         var messages = new ArrayList<Message>();
         try (var refs = queue.browserIterator()) {
             refs.forEachRemaining(ref -> messages.add(ref.getMessage()));
@@ -140,9 +142,7 @@ final class SessionQueues {
         var tx = new TransactionImpl(server.getStorageManager());
         try {
             for (var message : messages) {
-                var origin = Origin.of(message);
-                if (origin.sent() == null
-                        && !DeadLetters.of(server).storeUndeliverableCopy(message, causeOf(origin), tx)) {
+                if (!passOn(message, tx)) {
                     tx.rollback();
                     return false;
                 }
@@ -155,13 +155,28 @@ final class SessionQueues {
         }
     }
 
-    private Undeliverable causeOf(Origin origin) {
+    /** Returns a QoS 1 message to its shared subscription, and dead-letters one that no other member may get. */
+    private boolean passOn(Message message, Transaction tx) throws Exception {
+        var origin = Origin.of(message);
         var filter = origin.subscription().getSubscription().topicFilter();
-        return new Undeliverable(
-                CompositeAddress.toFullyQualified(subscriptions.address(filter), subscriptions.queueName("", filter)),
-                "the MQTT session that was to receive it with QoS 2 has ended",
-                false,
-                false);
+        if (!MQTTUtil.isSharedSubscription(filter)) {
+            return true;
+        }
+        if (origin.sent() != null) {
+            var shared = subscriptions.queue("", filter);
+            if (shared.isPresent()) {
+                add(message, origin, shared.get(), tx);
+            }
+            // Unless a split has taken the queue, it has ended with its last member.
+            if (shared.isPresent()
+                    || !CredentialSecurityManager.of(server).owners().hasRanges()) {
+                return true;
+            }
+        }
+        var queue =
+                CompositeAddress.toFullyQualified(subscriptions.address(filter), subscriptions.queueName("", filter));
+        var why = new Undeliverable(queue, "the MQTT session that was receiving it has ended", false, false);
+        return DeadLetters.of(server).storeUndeliverableCopy(message, why, tx);
     }
 
     /**

@@ -165,6 +165,24 @@ final class MqttResendTest {
     }
 
     @Test
+    void memberThatLeavesKeepsItsMessagesUntilItsSessionEnds() throws Exception {
+        var leaving = mqtt.subscriber("$share/team/leaving");
+        leaving.publish("leaving", "finished");
+        leaving.publish("leaving", "unfinished");
+        var finished = idOf(leaving.receive());
+        leaving.receive();
+        var other = mqtt.subscriber("$share/team/leaving");
+
+        leaving.unsubscribe("$share/team/leaving");
+        assertThat(other.takeAll("leaving")).isEmpty();
+        leaving.send(PUBACK, finished);
+        leaving.disconnect();
+
+        assertThat(other.take()).isEqualTo("unfinished");
+        assertThat(other.takeAll("leaving")).isEmpty();
+    }
+
+    @Test
     void sharedQos2MessageStaysWithItsSession() throws Exception {
         checkSharedQos2(mqtt, "pinned", mqtt.engine::restart);
     }

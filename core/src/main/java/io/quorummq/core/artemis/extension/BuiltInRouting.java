@@ -69,7 +69,7 @@ public final class BuiltInRouting {
             artemis.addAddressConfiguration(new CoreAddressConfiguration()
                     .setName(name.toString())
                     .addRoutingType(RoutingType.ANYCAST)
-                    .addQueueConfiguration(QueueAddress.queue(name)));
+                    .addQueueConfiguration(QueueAddress.queue(name).setPurgeOnNoConsumers(false)));
         }
     }
 }

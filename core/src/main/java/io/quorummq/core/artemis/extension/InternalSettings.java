@@ -80,8 +80,8 @@ public final class InternalSettings {
                 || name.startsWith(MIRROR_PREFIX);
         var filter = queue.getFilterString();
         if (queue.getRoutingType() == RoutingType.MULTICAST && filter != null && filter.startsWith(MQTT_SELECTOR)) {
-            // It belongs to a session, whose client is told that its subscriptions still exist.
-            queue.setAutoDelete(false);
+            // Its consumer is a session, which outlives its connections.
+            queue.setAutoDelete(false).setPurgeOnNoConsumers(false);
         }
         if (isInternal) {
             var isLastValue = name.equals(MQTT_SESSIONS);

@@ -38,7 +38,6 @@ final class InternalSettingsTest {
             </address-setting>
             <address-setting match="far.#">
               <default-consumers-before-dispatch>0</default-consumers-before-dispatch>
-              <default-purge-on-no-consumers>false</default-purge-on-no-consumers>
               <default-last-value-key></default-last-value-key>
               <max-size-bytes>10M</max-size-bytes>
             </address-setting>
@@ -58,6 +57,8 @@ final class InternalSettingsTest {
                 client.publish(message("far/state/" + i, 1, "on").retained(true));
                 client.disconnect();
             }
+            assertThat(mqtt.engine.server().locateQueue("ExpiryQueue").isPurgeOnNoConsumers())
+                    .isFalse();
             // An earlier release has stored its queues with the settings.
             var server = mqtt.engine.server();
             server.updateQueue(QueueConfiguration.of("$sys.mqtt.sessions").setRingSize(5L));

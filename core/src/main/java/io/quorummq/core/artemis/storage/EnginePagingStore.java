@@ -486,14 +486,8 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
         return message.getUserContext(DroppedAt.class) instanceof DroppedAt dropped ? dropped.addresses() : List.of();
     }
 
-    /**
-     * Returns whether a message that leaves a queue cannot come here now. A full address would fail its transaction, and the copies
-     * from many subscriptions could fill the disk.
-     */
+    /** Returns whether the address is full and would fail the transaction of a message that arrives now. */
     public boolean rejectsMessages() {
-        if (getStorageManager() instanceof EngineStorageManager storage && storage.rejectsCopies()) {
-            return true;
-        }
         return switch (getAddressFullMessagePolicy()) {
             case FAIL -> isFull();
             case PAGE -> isPageFull() && getPageFullMessagePolicy() == PageFullMessagePolicy.FAIL;

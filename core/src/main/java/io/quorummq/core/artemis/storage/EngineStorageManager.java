@@ -50,7 +50,7 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
     }
 
     /** Returns whether the disk is too full even for the broker's own copies of messages. */
-    boolean rejectsCopies() {
+    public boolean rejectsCopies() {
         return space.rejectsCopies();
     }
 

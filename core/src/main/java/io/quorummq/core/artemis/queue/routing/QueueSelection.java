@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.EngineStorageManager;
 import io.quorummq.core.queue.MessageEnd;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -154,11 +155,13 @@ record QueueSelection(ActiveMQServer server, TargetInspector targets, UnstoredMe
             return false;
         }
         var queues = MessageRouter.queuesOf(context);
-        var full = queues.stream()
-                .filter(queue -> !InternalQueues.OUTBOX.include(queue.getName()))
-                .filter(queue -> queue.getPagingStore() instanceof EnginePagingStore pages
-                        && (pages.dropsMessages() || (routing.leavesQueue() && pages.rejectsMessages())))
-                .toList();
+        var full = routing.leavesQueue() && isDiskFull(routing.root)
+                ? queues
+                : queues.stream()
+                        .filter(queue -> !InternalQueues.OUTBOX.include(queue.getName()))
+                        .filter(queue -> queue.getPagingStore() instanceof EnginePagingStore pages
+                                && (pages.dropsMessages() || (routing.leavesQueue() && pages.rejectsMessages())))
+                        .toList();
         if (full.isEmpty()) {
             return false;
         }
@@ -174,5 +177,17 @@ record QueueSelection(ActiveMQServer server, TargetInspector targets, UnstoredMe
             }
         }
         return true;
+    }
+
+    /**
+     * The copies from many subscriptions could fill the disk. One measurement decides for all targets, because the message would
+     * leave its queue if only some of them stored it.
+     */
+    private boolean isDiskFull(Routing root) {
+        if (root.isDiskFull == null) {
+            root.isDiskFull =
+                    server.getStorageManager() instanceof EngineStorageManager storage && storage.rejectsCopies();
+        }
+        return root.isDiskFull;
     }
 }

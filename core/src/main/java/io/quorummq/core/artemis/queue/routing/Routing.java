@@ -47,6 +47,9 @@ public final class Routing {
     boolean isReplaced;
     /** Whether Artemis passes the message on because of {@code send-to-dla-on-no-route}. */
     boolean isRedirected;
+    /** In the root, whether the disk is too full for a message that leaves a queue, or null until that is measured. */
+    @Nullable
+    Boolean isDiskFull;
     /** In the root, the number of targets that store the message or a copy. */
     int stored;
     /** In the root, the message and the copies that were not stored. */

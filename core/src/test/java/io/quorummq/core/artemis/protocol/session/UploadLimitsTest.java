@@ -318,6 +318,31 @@ final class UploadLimitsTest {
         await().until(() -> engine.gate("DLQ").deleteAllReferences() == 1);
     }
 
+    @Test
+    void diskThatFillsBetweenTheCopiesOfADeadLetterDropsNone() throws Exception {
+        try (var connection = connect(CORE)) {
+            send(connection.createSession(), "open", 100);
+        }
+        var queue = engine.gate("open");
+        await().until(() -> queue.peekFirstMessage() != null);
+        engine.server()
+                .deployDivert(new DivertConfiguration()
+                        .setName("audit")
+                        .setAddress("DLQ")
+                        .setForwardingAddress("limited"));
+        try {
+            disk.beforeNextWrite(() -> disk.beforeNextWrite(() -> disk.leave(-65 * MB)));
+
+            assertThat(queue.sendMessagesToDeadLetterAddress(null)).isOne();
+
+            await().until(() -> engine.gate("limited").deleteAllReferences() == 1);
+            await().until(() -> engine.gate("DLQ").deleteAllReferences() == 1);
+        } finally {
+            disk.beforeNextWrite(() -> {});
+            engine.server().destroyDivert(SimpleString.of("audit"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {CORE, AMQP})
     void deadLetterMayUseAQuarterOfTheLimitAndOtherwiseStaysInItsQueue(String url) throws Exception {

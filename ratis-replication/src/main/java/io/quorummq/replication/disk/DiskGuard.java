@@ -91,7 +91,7 @@ public final class DiskGuard {
         void refresh() throws Exception;
 
         /** Deletes the oldest of the node's own log files on this disk, and returns whether there was one. */
-        default boolean deleteOldestLog() throws IOException {
+        default boolean deleteOldestLog() {
             return false;
         }
     }
@@ -270,7 +270,7 @@ public final class DiskGuard {
     }
 
     /** The node's own logs grow while it is closed too, and must not keep it closed. */
-    private void deleteLogsIfExhausted() throws IOException {
+    private void deleteLogsIfExhausted() {
         var hasMore = true;
         while (hasMore && room() < 2 * space.reopenMinFreeBytes()) {
             hasMore = actions.deleteOldestLog();

@@ -281,7 +281,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     }
 
     @Override
-    public boolean deleteOldestLog() throws IOException {
+    public boolean deleteOldestLog() {
         return logs.deleteOldest();
     }
 

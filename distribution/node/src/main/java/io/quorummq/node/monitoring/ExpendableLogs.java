@@ -18,7 +18,17 @@ record ExpendableLogs(Path directory, Path data) {
     private static final long CURRENT_BYTES_MIN = 256 << 10;
 
     /** Deletes the oldest finished file, or else empties the current log. Returns false if neither would help the data. */
-    boolean deleteOldest() throws IOException {
+    boolean deleteOldest() {
+        try {
+            return discardOldest();
+        } catch (IOException e) {
+            // The node may still have enough room to open, and a warning at every check would take more of it.
+            LOG.debug("Failed to delete a file in {}", directory, e);
+            return false;
+        }
+    }
+
+    private boolean discardOldest() throws IOException {
         if (!Files.isDirectory(directory) || !Files.getFileStore(directory).equals(Files.getFileStore(data))) {
             return false;
         }

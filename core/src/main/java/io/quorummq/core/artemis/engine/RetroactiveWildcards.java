@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,13 +22,14 @@ import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gives a new wildcard subscription the history of each retroactive address that it matches. Artemis would keep a history for
- * the wildcard itself, with a divert that fails every send to those addresses.
+ * the wildcard itself, with a divert that fails every send to those addresses. Also keeps the histories of those addresses usable.
  */
 final class RetroactiveWildcards implements EnginePart, SendStep, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(RetroactiveWildcards.class);
@@ -56,7 +58,7 @@ final class RetroactiveWildcards implements EnginePart, SendStep, ActiveMQServer
         addresses.remove(name.toString());
     }
 
-    /** Deletes the diverts and histories that Artemis has stored for wildcards. */
+    /** Deletes the diverts and histories that Artemis has stored for wildcards, and creates the missing histories. */
     @Override
     public void load() {
         for (var stored : server.getStorageManager().recoverDivertConfigurations()) {
@@ -67,6 +69,32 @@ final class RetroactiveWildcards implements EnginePart, SendStep, ActiveMQServer
                 }
             } catch (Exception e) {
                 LOG.warn("Failed to delete the unused divert {}. The next start will retry.", divert.getName(), e);
+            }
+        }
+        for (var address : addresses.values()) {
+            try {
+                createHistoryIfMissing(address);
+            } catch (Exception e) {
+                LOG.warn("Failed to create the history of {}. The next start will retry.", address, e);
+            }
+        }
+    }
+
+    /** Artemis gives an address that is older than its setting only the divert, whose copies would become dead letters. */
+    private void createHistoryIfMissing(SimpleString address) throws Exception {
+        var count = server.getAddressSettingsRepository()
+                .getMatch(address.toString())
+                .getRetroactiveMessageCount();
+        var history =
+                ResourceNames.getRetroactiveResourceAddressName(server.getInternalNamingPrefix(), delimiter(), address);
+        for (var type : RoutingType.values()) {
+            if (count > 0 && server.locateQueue(historyOf(address, type)) == null) {
+                server.addAddressInfo(new AddressInfo(history, EnumSet.allOf(RoutingType.class)));
+                server.createQueue(QueueConfiguration.of(historyOf(address, type))
+                        .setAddress(history)
+                        .setRoutingType(type)
+                        .setMaxConsumers(0)
+                        .setRingSize(count));
             }
         }
     }
@@ -120,16 +148,26 @@ final class RetroactiveWildcards implements EnginePart, SendStep, ActiveMQServer
         }
     }
 
-    /** Keeps the copy for a history from the subscribers of {@code #}, which get the original. */
+    /**
+     * Keeps the copy for a history from the subscribers of {@code #}, which get the original. The copy gets the original's address
+     * back, because Artemis replays it as it was stored.
+     */
     @Override
     public void beforeStore(Message message, RoutingContext context) {
-        if (!addresses.isEmpty() && context.getQueueCount() > 1 && isHistory(context.getAddress(message))) {
-            var queues = MessageRouter.queuesOf(context);
-            if (queues.removeIf(queue -> isWild(queue.getAddress()))) {
-                context.clear().setReusable(false);
-                queues.forEach(queue -> context.addQueue(queue.getAddress(), queue));
-            }
+        if (addresses.isEmpty() || !isHistory(context.getAddress(message))) {
+            return;
         }
+        var queues = MessageRouter.queuesOf(context);
+        queues.removeIf(queue -> isWild(queue.getAddress()));
+        context.setAddress(context.getAddress(message));
+        context.clear().setReusable(false);
+        queues.forEach(queue -> context.addQueue(queue.getAddress(), queue));
+        MessageRouter.of(server)
+                .routingOf(message, context)
+                .diverts()
+                .filter(divert -> isHistory(divert.getUniqueName()))
+                .findAny()
+                .ifPresent(divert -> MessageEncoding.updateAfterMove(message.setAddress(divert.getAddress())));
     }
 
     private boolean isForWildcard(DivertConfiguration divert) {
@@ -150,8 +188,11 @@ final class RetroactiveWildcards implements EnginePart, SendStep, ActiveMQServer
     }
 
     private SimpleString historyOf(SimpleString address, RoutingType type) {
-        var delimiter = server.getConfiguration().getWildcardConfiguration().getDelimiterString();
         return ResourceNames.getRetroactiveResourceQueueName(
-                server.getInternalNamingPrefix(), delimiter, address, type);
+                server.getInternalNamingPrefix(), delimiter(), address, type);
+    }
+
+    private String delimiter() {
+        return server.getConfiguration().getWildcardConfiguration().getDelimiterString();
     }
 }

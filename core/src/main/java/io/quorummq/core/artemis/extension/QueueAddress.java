@@ -11,6 +11,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.management.ResourceNames;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -60,6 +61,11 @@ public final class QueueAddress {
                         automatic.getFilter().getFilterString().toString()))
                 .filter(Matcher::lookingAt)
                 .map(filter -> SimpleString.of(filter.group(1).replace("''", "'")));
+    }
+
+    /** Returns whether the name is that of the address, queue or divert that keeps the history of a retroactive address. */
+    public static boolean isHistory(ActiveMQServer server, String name) {
+        return ResourceNames.isRetroactiveResource(server.getInternalNamingPrefix(), SimpleString.of(name));
     }
 
     /** Returns the configuration of a queue created through the CMQ API, which is durable and is not auto-deleted. */

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.split;
 import io.quorummq.core.artemis.configuration.DataShardSettings;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
@@ -110,7 +111,8 @@ public final class SplitCheck implements SendStep.Provider {
                         spanningWildcard(binding, tenant, range).stream(),
                         moving.keeps(tenant, binding.getAddress().toString())
                                 ? targetsOf(binding)
-                                        .filter(target -> !owns(tenant, target))
+                                        .filter(target ->
+                                                !owns(tenant, target) || QueueAddress.isHistory(server, target))
                                         .map(target -> describe(binding, target))
                                 : Stream.empty()))
                 .findAny()
@@ -189,7 +191,11 @@ public final class SplitCheck implements SendStep.Provider {
         return tenants.of(address).equals(tenant);
     }
 
-    private static String describe(Binding binding, String target) {
+    private String describe(Binding binding, String target) {
+        if (QueueAddress.isHistory(server, target)) {
+            return binding.getAddress()
+                    + " has a history for retroactive-message-count, which cannot move to another shard";
+        }
         var route = binding.getBindable() instanceof Divert
                 ? "divert " + binding.getUniqueName()
                 : "the dead-letter or expiry address in the address settings";

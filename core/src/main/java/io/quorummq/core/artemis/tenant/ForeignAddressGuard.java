@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.remote.ForeignQueueNames;
 import java.util.Arrays;
 import java.util.Optional;
@@ -130,13 +131,13 @@ public final class ForeignAddressGuard implements EnginePart, ActiveMQServerAddr
                 && !isForeign(divert.getAddress().strip());
     }
 
-    /** Returns an address of the divert that keeps it from being deployed on this shard. */
+    /** Returns an address of the divert that keeps it from being deployed on this shard. A history is where its address is. */
     public Optional<String> foreignAddressOf(DivertConfiguration divert) {
         return Stream.concat(
                         Stream.of(divert.getAddress().strip()).filter(this::isForeign),
                         Arrays.stream(divert.getForwardingAddress().split(",", -1))
                                 .map(String::strip)
-                                .filter(this::isOfForeignTenant))
+                                .filter(target -> isOfForeignTenant(target) && !QueueAddress.isHistory(server, target)))
                 .findFirst();
     }
 

@@ -3,6 +3,10 @@ package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.NameRange;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -10,10 +14,14 @@ import jakarta.jms.Topic;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.persistence.config.PersistedDivertConfiguration;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,13 +42,60 @@ final class RetroactiveWildcardsTest {
             var first = session.createConsumer(session.createTopic("news.#"));
             var second = session.createConsumer(session.createTopic("news.#"), "label <> 'a'");
             var all = session.createConsumer(session.createTopic("#"), "label IN ('d', 'e', 'end')");
+            var exact = session.createConsumer(session.createTopic("news.sport"));
             publish(session, "news.sport", "e", "end");
 
             assertThat(untilEnd(first))
                     .containsExactlyInAnyOrder("news.sport a", "news.sport b", "news.art c", "news.sport e");
             assertThat(untilEnd(second)).containsExactlyInAnyOrder("news.sport b", "news.art c", "news.sport e");
             assertThat(untilEnd(all)).containsExactly("weather d", "news.sport e");
+            assertThat(untilEnd(exact)).containsExactly("news.sport a", "news.sport b", "news.sport e");
         }
+    }
+
+    @Test
+    void topicThatIsOlderThanTheSettingGetsAHistory(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.with(home, "<retroactive-message-count>0</retroactive-message-count>")) {
+            engine.server().addAddressInfo(new AddressInfo(SimpleString.of("news.sport"), RoutingType.MULTICAST));
+
+            engine.restart(xml -> xml.replace(">0</retroactive", ">2</retroactive"));
+
+            try (var connection = engine.core()) {
+                assertHistoryIsServed(connection.createSession(), "news.", "news.sport");
+            }
+            assertThat(engine.engine().splitCheck().crossingRoute(TenantName.DEFAULT, NameRange.ofPrefix("news")))
+                    .hasValueSatisfying(reason -> assertThat(reason).contains("retroactive"));
+        }
+    }
+
+    @Test
+    void tenantOfAnotherShardGetsItsOwnHistory(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.with(home, SETTING).asShard(1)) {
+            var tenants = engine.broker().tenants().orElseThrow();
+            for (var tenant : List.of("near", "far")) {
+                TestEngine.now(tenants.ownership().adopt(new Tenant(new TenantName(tenant), Map.of()).onShard(1)));
+                var login = new Credential("AKID" + tenant, "secret")
+                        .withFullAccess()
+                        .withTenant(tenant);
+                engine.credentials().put(login.secretId(), login);
+                try (var connection = new JmsConnectionFactory("amqp://127.0.0.1:" + engine.port())
+                        .createConnection(login.secretId(), login.secretKey())) {
+                    connection.start();
+                    assertHistoryIsServed(connection.createSession(), tenant + ".", "sport");
+                }
+            }
+        }
+    }
+
+    private static void assertHistoryIsServed(Session session, String prefix, String shown) throws JMSException {
+        var topic = prefix + "sport";
+        publish(session, topic, "forgotten", "a", "b");
+        var wildcard = session.createConsumer(session.createTopic(prefix + "#"));
+        var exact = session.createConsumer(session.createTopic(topic));
+        publish(session, topic, "c", "end");
+
+        assertThat(untilEnd(wildcard)).containsExactly(shown + " a", shown + " b", shown + " c");
+        assertThat(untilEnd(exact)).containsExactly(shown + " a", shown + " b", shown + " c");
     }
 
     @Test

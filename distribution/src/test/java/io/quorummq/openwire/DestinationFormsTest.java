@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.queues.StompTestClient;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -75,6 +76,7 @@ final class DestinationFormsTest {
     }
 
     /** An attempt that created the name would make the next one succeed. */
+    @LongGroup.Clients
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             STOMP             | /temp-topic/N                      | /temp-queue/NAME
@@ -124,6 +126,7 @@ final class DestinationFormsTest {
         }
     }
 
+    @LongGroup.Clients
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             STOMP             | /temp-queue/N                      | /temp-queue/NAME
@@ -145,6 +148,7 @@ final class DestinationFormsTest {
     }
 
     /** The last column has the consumers that must each get the message. */
+    @LongGroup.Clients
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             CLASSIC | q:Na,Nb                      | CORE=q:Na AMQP=q:Nb
@@ -179,6 +183,7 @@ final class DestinationFormsTest {
         }
     }
 
+    @LongGroup.Clients
     @ParameterizedTest
     @ValueSource(
             strings = {"/temp-queue/N", "/exchange/N", "/amq/queue/N", "Na,Nb", "N.>", "Consumer.A.VirtualTopic.N"})
@@ -276,12 +281,23 @@ final class DestinationFormsTest {
                         "no longer"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"durable:true auto-delete:false", "persistent:true auto-delete:false", "x-queue-name:work"})
+    void rabbitHeadersForALastingSubscriptionAreRejectedOnlyForTopics(String headers) throws Exception {
+        assertRejected(
+                () -> request(stomp(), "SUBSCRIBE id:1 destination:/topic/N " + headers, ""),
+                "durable-subscription-name");
+
+        request(stomp(), "SUBSCRIBE id:1 destination:/queue/Nq " + headers, "");
+    }
+
     @Test
     void stompReplyAddressNeedsASubscription() {
         assertRejected(() -> request(stomp(), "SEND reply-to:/temp-queue/N destination:/queue/N", ""), "Subscribe to");
     }
 
     /** Temporary queues of AMQP are dynamic nodes, and its anonymous producers use the anonymous relay. */
+    @LongGroup.Clients
     @ParameterizedTest
     @CsvSource({"CORE,STOMP", "AMQP,STOMP", "CLASSIC,STOMP", "AMQP,CLASSIC", "CLASSIC,AMQP", "CORE,AMQP", "AMQP,CORE"})
     void temporaryJmsDestinationsGetTheirReplies(Client requester, Client responder) throws Exception {

@@ -99,6 +99,9 @@ final class StompDestinations {
     /** Returns the connection's temporary queue that a destination stands for, which is created if necessary. */
     Optional<String> temporaryQueueFor(String destination) throws Exception {
         if (!temporaryQueues.containsKey(destination) && isPrivate(destination)) {
+            ((TenantSession) session)
+                    .textLimits()
+                    .checkName(SimpleString.of(destination), session.getRemotingConnection());
             var name = UUID.randomUUID().toString();
             session.createQueue(QueueConfiguration.of(name)
                     .setAddress(name)

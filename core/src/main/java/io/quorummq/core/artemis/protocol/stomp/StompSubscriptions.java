@@ -184,6 +184,11 @@ public final class StompSubscriptions {
     private StompPostReceiptFunction subscribeToTopic(StompFrame request, String id, SimpleString topic)
             throws Exception {
         var durableName = durableName(request);
+        if (durableName == null && asksForRabbitQueue(request)) {
+            throw error(
+                    "The headers durable, persistent and x-queue-name are not supported. Use durable-subscription-name"
+                            + " with a client-id, or share the destination TOPIC::QUEUE");
+        }
         if (durableName != null && connection.getClientID() == null) {
             throw error("A durable subscription needs a client-id header in the CONNECT frame");
         }
@@ -221,6 +226,15 @@ public final class StompSubscriptions {
             repair(topic, queue);
         }
         return start;
+    }
+
+    /** Returns whether RabbitMQ would give the subscription a queue that is durable or shared. */
+    private static boolean asksForRabbitQueue(StompFrame request) {
+        return request.hasHeader("x-queue-name")
+                || Boolean.parseBoolean(request.getHeader("durable"))
+                // Clients of other brokers send this alias without meaning it.
+                || (Boolean.parseBoolean(request.getHeader("persistent"))
+                        && "false".equals(request.getHeader("auto-delete")));
     }
 
     private SimpleString createQueue(StompFrame request, SimpleString topic, @Nullable String durableName)

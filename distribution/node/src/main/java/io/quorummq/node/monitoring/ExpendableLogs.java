@@ -6,16 +6,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log files and hang reports that a node gives up rather than stay closed for a full disk. The audit log is not among them,
- * because whoever can fill the disk must not be able to erase it.
+ * The log files and hang reports that a node gives up rather than stay closed for a full disk. The newer part of the audit log
+ * is not among them, because whoever can fill the disk must not be able to erase it.
  */
 record ExpendableLogs(Path directory, Path data) {
     private static final Logger LOG = LoggerFactory.getLogger(ExpendableLogs.class);
     private static final long CURRENT_BYTES_MIN = 256 << 10;
+
+    /** Some million entries, and far less than the room that a node has below the default limit. */
+    private static final long AUDIT_BYTES_KEPT = 32L << 20;
 
     /** Deletes the oldest finished file, or else empties the current log. Returns false if neither would help the data. */
     boolean deleteOldest() {
@@ -32,12 +37,11 @@ record ExpendableLogs(Path directory, Path data) {
         if (!Files.isDirectory(directory) || !Files.getFileStore(directory).equals(Files.getFileStore(data))) {
             return false;
         }
-        var finished = new ArrayList<Path>();
-        try (var files = Files.newDirectoryStream(directory, "{quorummq-*.log,quorummq-*.log.gz,hang-*.txt}")) {
-            files.forEach(finished::add);
+        var oldest = newestFirst("{quorummq-*.log,quorummq-*.log.gz,hang-*.txt}").stream()
+                .reduce((newer, older) -> older);
+        if (oldest.isEmpty()) {
+            oldest = oldestSpareAuditFile();
         }
-        var oldest = finished.stream()
-                .min(Comparator.comparingLong(file -> file.toFile().lastModified()));
         var file = oldest.orElse(directory.resolve("quorummq.log"));
         if (oldest.isPresent()) {
             Files.delete(file);
@@ -48,5 +52,23 @@ record ExpendableLogs(Path directory, Path data) {
         }
         LOG.warn("Discarded {}, because the disk is full and the node could not open otherwise", file);
         return true;
+    }
+
+    private Optional<Path> oldestSpareAuditFile() throws IOException {
+        var files = newestFirst("audit-*.log.gz");
+        var newerBytes = files.stream()
+                .limit(Math.max(0, files.size() - 1))
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+        return newerBytes >= AUDIT_BYTES_KEPT ? Optional.of(files.get(files.size() - 1)) : Optional.empty();
+    }
+
+    private List<Path> newestFirst(String glob) throws IOException {
+        var found = new ArrayList<Path>();
+        try (var files = Files.newDirectoryStream(directory, glob)) {
+            files.forEach(found::add);
+        }
+        found.sort(Comparator.comparingLong(file -> -file.toFile().lastModified()));
+        return found;
     }
 }

@@ -46,9 +46,9 @@ final class Differences {
         return product.stream().anyMatch(history -> !history.findings().isEmpty());
     }
 
-    /** Returns how often for each scenario Mosquitto has deviated without meeting a {@link MosquittoFault}. */
-    double unexplainedRate() {
-        return ofMosquitto.values().stream().mapToDouble(Example::count).sum() / scenarios;
+    /** A rare unknown fault of Mosquitto is no fault of the product. Frequent ones suggest that the model is wrong. */
+    boolean isModelConfirmed() {
+        return ofMosquitto.values().stream().mapToInt(Example::count).sum() <= 2 + scenarios / 100;
     }
 
     String summary() {

@@ -139,8 +139,8 @@ final class MosquittoComparisonIT {
         assertThat(differences.productReport()).as(differences.summary()).isEmpty();
         // A rare fault of Mosquitto is no fault of the product. Frequent ones suggest that the specification was
         // misread.
-        assertThat(differences.unexplainedRate())
+        assertThat(differences.isModelConfirmed())
                 .as(differences.mosquittoReport())
-                .isLessThan(0.01);
+                .isTrue();
     }
 }

@@ -43,6 +43,7 @@ enum MosquittoFault {
         final Set<MosquittoFault> met = EnumSet.noneOf(MosquittoFault.class);
         final Set<MosquittoFault> atRestart = EnumSet.noneOf(MosquittoFault.class);
         final Map<String, Step.Connect> connected = new HashMap<>();
+        final Map<String, Step.Connect> latest = new HashMap<>();
         final Map<String, Subscription> subscribed = new HashMap<>();
         boolean hasRetained;
 
@@ -50,6 +51,10 @@ enum MosquittoFault {
             if (step instanceof Step.Connect connect) {
                 var previous = connected.put(connect.client(), connect);
                 meet(NO_WILL_AT_TAKEOVER, previous != null && previous.will() != null && !connect.isCleanStart());
+                var earlier = latest.put(connect.client(), connect);
+                if (earlier != null && (connect.isCleanStart() || earlier.expiry() == Interval.NONE)) {
+                    meet(WILL_OUTLASTS_SESSION, willDelay(earlier) > 0);
+                }
                 meet(RECEIVE_MAXIMUM, connect.receiveMax() > 0);
                 hasRetained |=
                         connect.will() != null && connect.will().message().isRetained();
@@ -60,9 +65,7 @@ enum MosquittoFault {
             } else if (step instanceof Step.Disconnect disconnect) {
                 var connect = Objects.requireNonNull(connected.remove(disconnect.client()));
                 var expiry = Objects.requireNonNullElse(disconnect.expiry(), connect.expiry());
-                var delay =
-                        connect.will() == null ? Interval.NONE : connect.will().delay();
-                meet(WILL_OUTLASTS_SESSION, delay.seconds > expiry.seconds);
+                meet(WILL_OUTLASTS_SESSION, willDelay(connect) > expiry.seconds);
                 expiresAfter(expiry);
             } else if (step instanceof Step.Subscribe subscribe) {
                 subscribe.subscriptions().forEach(subscription -> add(subscribe.client(), subscription));
@@ -87,6 +90,10 @@ enum MosquittoFault {
                 meet(SHARED_DOLLAR_TOPIC, next.filter().contains("/$t/"));
                 atRestart.add(SHARED_LOST_AT_RESTART);
             }
+        }
+
+        private static int willDelay(Step.Connect connect) {
+            return connect.will() == null ? 0 : connect.will().delay().seconds;
         }
 
         private void expiresAfter(Interval expiry) {

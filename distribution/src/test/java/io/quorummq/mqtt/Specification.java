@@ -226,10 +226,9 @@ final class Specification {
                 || (message.expiry() == Interval.NONE && setting == AddressSetting.EXPIRY_DELAY);
     }
 
-    /** Allows for the settings that drop messages. The backlog is only estimated, so a ring counts as full early. */
+    /** Allows for a ring that drops messages. The backlog is only estimated, so a ring counts as full early. */
     private void allowDrops(Session session) {
-        var isPurged = setting == AddressSetting.PURGE && !session.isConnected;
-        if (isPurged || (setting == AddressSetting.RING && mayFillRing(session))) {
+        if (setting == AddressSetting.RING && mayFillRing(session)) {
             copiesFor(session).forEach(copy -> copy.isRequired = false);
             session.exchanges.values().forEach(exchange -> exchange.mustBeResent = false);
         }

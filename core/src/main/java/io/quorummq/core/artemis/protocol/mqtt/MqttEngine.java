@@ -130,6 +130,13 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
         }
     }
 
+    @Override
+    public void start() {
+        if (!context.isPausedFor(TenantName.DEFAULT)) {
+            sessions.deleteEndedSubscriptions();
+        }
+    }
+
     /**
      * Returns whether Artemis must not delete the queue of a client's subscription, because an MQTT session, connected or not,
      * still shares it, or because other shards are involved.

@@ -112,6 +112,25 @@ final class MqttSessionRegistry {
         queues.load(sessions.values());
     }
 
+    /**
+     * Deletes the subscriptions of the sessions that have ended with the previous leader, and only wait to publish their wills.
+     * Queues on other shards are left to {@link #scan}.
+     */
+    void deleteEndedSubscriptions() {
+        for (var session : sessions.values()) {
+            var state = session.state;
+            if (state != null && session.awaitsClient && !session.isPersistent() && session.hasSubscriptions) {
+                changeIfUnmodified(session, state, () -> {
+                    if (subscriptions.filters(session.clientId()).stream().noneMatch(spread::includes)) {
+                        subscriptions.delete(session.clientId(), session.isInSubscriptionStore);
+                        session.isInSubscriptionStore = false;
+                        session.hasSubscriptions = false;
+                    }
+                });
+            }
+        }
+    }
+
     /** Returns the credentials that own a session which outlives its connection. */
     Set<String> persistentSessionOwners() {
         return sessions.values().stream()

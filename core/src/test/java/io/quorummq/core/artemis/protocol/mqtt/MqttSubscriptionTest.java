@@ -112,8 +112,9 @@ final class MqttSubscriptionTest {
 
         second = mqtt.connect(persistent(MQTT_3_1_1, "second"));
         assertThat(List.of(second.take(), second.take())).containsExactlyInAnyOrder("job", "task");
-        mqtt.clock.advance(Duration.ofMinutes(2));
-        await().until(() -> !mqtt.hasQueue("alone.jobs"));
+        assertThat(mqtt.hasQueue("alone.jobs"))
+                .as("the subscription whose only member has ended")
+                .isFalse();
     }
 
     @Test

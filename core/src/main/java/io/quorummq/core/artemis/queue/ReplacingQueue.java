@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.thread.BackgroundTasks;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -14,8 +18,10 @@ import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.qpid.proton.amqp.Binary;
@@ -33,7 +39,12 @@ import org.slf4j.LoggerFactory;
 public abstract class ReplacingQueue extends QueueImpl {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacingQueue.class);
 
+    /** Artemis can only search all scheduled messages, so one search serves the replacements of this period. */
+    private static final Duration SWEEP_DELAY = Duration.ofMillis(200);
+
     private final LastValueOrder order = new LastValueOrder(this::keyOf);
+    private final AtomicBoolean isSweepPending = new AtomicBoolean();
+    private final ActiveMQServer server;
 
     ReplacingQueue(
             QueueConfiguration configuration,
@@ -53,6 +64,7 @@ public abstract class ReplacingQueue extends QueueImpl {
                 server.getExecutorFactory().getExecutor(),
                 server,
                 factory);
+        this.server = server;
     }
 
     /** Returns the keys of the unacknowledged messages in memory. A key that has a text form is a {@link SimpleString}. */
@@ -117,7 +129,8 @@ public abstract class ReplacingQueue extends QueueImpl {
     public synchronized void addHead(List<MessageReference> refs, boolean scheduling) {
         refs.stream()
                 .filter(ReplacingQueue::isArriving)
-                .sorted(Comparator.comparingLong(MessageReference::getMessageID))
+                .sorted(Comparator.comparingLong(ReplacingQueue::dueTimeOf)
+                        .thenComparingLong(MessageReference::getMessageID))
                 .forEach(this::makeNewest);
         super.addHead(refs, scheduling);
         pruneLastValues(); // A paused queue would later deliver the replaced values after these.
@@ -164,23 +177,56 @@ public abstract class ReplacingQueue extends QueueImpl {
         }
     }
 
-    /** Deletes the previous value if it waits for a redelivery, because a restart would forget that it is superseded. */
     private void makeNewest(MessageReference ref) {
         var previous = order.add(ref);
-        if (previous != null && previous.getScheduledDeliveryTime() > 0) {
+        if (previous == null) {
+            return;
+        }
+        if (dueTimeOf(previous) > 0 || dueTimeOf(ref) > 0) {
+            keepOlderFromRestart(ref, null); // The journal does not tell in which order these became visible.
+        }
+        if (previous.getScheduledDeliveryTime() > 0 && !isSweepPending.getAndSet(true)) {
+            BackgroundTasks.after(
+                    server.getScheduledPool(), SWEEP_DELAY, () -> getExecutor().execute(this::sweepScheduled));
+        }
+    }
+
+    private static long dueTimeOf(MessageReference ref) {
+        return Objects.requireNonNullElse(ref.getMessage().getScheduledDeliveryTime(), 0L);
+    }
+
+    /**
+     * Stores the acknowledgements of the values that this one has superseded. They remain in memory until their consumers
+     * are done with them. Artemis ignores the second acknowledgement of a message in the journal, but not of a paged one.
+     */
+    private void keepOlderFromRestart(MessageReference ref, @Nullable Transaction tx) {
+        for (var older : order.takeOlder(ref, tx)) {
             try {
-                scheduledDeliveryHandler
-                        .cancel(waiting -> waiting == previous)
-                        .forEach(waiting -> deleteReplaced(waiting, false));
-            } catch (ActiveMQException e) {
-                throw new IllegalStateException("failed to read the scheduled messages of queue " + getName(), e);
+                if (isDurable() && older.isDurable() && !older.isPaged()) {
+                    server.getStorageManager().storeAcknowledge(getID(), older.getMessageID());
+                }
+            } catch (Exception e) {
+                LOG.warn("Failed to delete replaced message {} of queue {}", older.getMessageID(), getName(), e);
             }
+        }
+    }
+
+    /** Deletes the replaced messages that wait for a redelivery. */
+    private void sweepScheduled() {
+        isSweepPending.set(false);
+        try {
+            scheduledDeliveryHandler.cancel(order::isSuperseded).forEach(waiting -> deleteReplaced(waiting, false));
+        } catch (ActiveMQException e) {
+            throw new IllegalStateException("failed to read the scheduled messages of queue " + getName(), e);
         }
     }
 
     /** Deletes the replaced messages. Artemis calls this under the queue's monitor when no consumer takes a message. */
     @Override
     protected void pruneLastValues() {
+        if (!order.hasSuperseded()) {
+            return;
+        }
         try (var all = messageReferences.iterator()) {
             while (all.hasNext()) {
                 var ref = all.next();
@@ -200,6 +246,21 @@ public abstract class ReplacingQueue extends QueueImpl {
         } catch (Exception e) {
             LOG.warn("Failed to delete replaced message {} of queue {}", ref.getMessageID(), getName(), e);
         }
+    }
+
+    /** After a restart, nothing would tell that the older values in delivery have been replaced by this one. */
+    @Override
+    public void acknowledge(
+            @Nullable Transaction tx,
+            MessageReference ref,
+            AckReason reason,
+            @Nullable ServerConsumer consumer,
+            boolean delivering)
+            throws Exception {
+        if (reason != AckReason.REPLACED) {
+            keepOlderFromRestart(ref, tx);
+        }
+        super.acknowledge(tx, ref, reason, consumer, delivering);
     }
 
     @Override

@@ -74,6 +74,10 @@ final class LastValueTest {
     /** Sends a value, and returns the open transaction that has received it. */
     private Session sendAndHold(String body) throws JMSException {
         send(body, 0);
+        return hold(body);
+    }
+
+    private Session hold(String body) throws JMSException {
         var session = connection.createSession(Session.SESSION_TRANSACTED);
         try (var consumer = session.createConsumer(session.createQueue("prices"))) {
             assertThat(consumer.receive(PATIENCE.toMillis()).getBody(String.class))
@@ -107,7 +111,39 @@ final class LastValueTest {
         send("new", 0);
 
         assertThat(drain()).containsExactly("new");
-        assertThat(queue().getScheduledCount()).isZero();
+        await().atMost(PATIENCE).until(() -> queue().getScheduledCount() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void valueThatWasInDeliveryAtARestartDoesNotFollowANewerOne(boolean wasDelayed) throws Exception {
+        start(Duration.ZERO);
+        send("old", wasDelayed ? Instant.now().toEpochMilli() : 0);
+        hold("old");
+        var newer = sendAndHold("new");
+        if (!wasDelayed) {
+            newer.commit();
+        }
+
+        engine.restart();
+        connection.close();
+        connection = engine.core();
+
+        await().atMost(PATIENCE).until(() -> queue().getScheduledCount() == 0);
+        assertThat(queue().getMessagesAdded()).isEqualTo(wasDelayed ? 1 : 0);
+        assertThat(drain()).isEqualTo(wasDelayed ? List.of("new") : List.of());
+    }
+
+    @Test
+    void valueThatWasDueLastRemainsIfBothAreReleasedTogether() throws Exception {
+        start(Duration.ZERO);
+        var due = Instant.now().plus(LONG_DELAY).toEpochMilli();
+        send("later", due + 1);
+        send("earlier", due);
+
+        queue().deliverScheduledMessages();
+
+        assertThat(drain()).containsExactly("later");
     }
 
     @Test

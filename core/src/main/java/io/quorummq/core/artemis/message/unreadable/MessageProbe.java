@@ -29,8 +29,13 @@ public final class MessageProbe implements SendStep, ActiveMQServerMessagePlugin
     /** Returns why the message cannot be read, or an empty result if it can. */
     public static Optional<String> faultOf(Message message) {
         var replaced = UnreadableContent.of(message);
-        if (replaced.isPresent() || !(message instanceof AMQPMessage amqp)) {
+        if (replaced.isPresent()) {
             return replaced.map(UnreadableContent::reason);
+        }
+        if (!(message instanceof AMQPMessage amqp)) {
+            return UnreadableContent.isImitatedBy(message)
+                    ? Optional.of("a property has a name that is reserved for the broker")
+                    : Optional.empty();
         }
         try {
             decodeHeader(amqp);

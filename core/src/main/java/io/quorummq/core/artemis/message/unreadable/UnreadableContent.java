@@ -35,12 +35,16 @@ public final class UnreadableContent {
 
     /** Returns the content if the message is a placeholder. */
     public static Optional<UnreadableContent> of(Message message) {
-        if (message instanceof CoreMessage
-                && message.isLargeMessage()
-                && message.getObjectProperty(HEADER) instanceof byte[] header) {
+        if (message.isLargeMessage() && isImitatedBy(message)) {
+            var header = (byte[]) message.getObjectProperty(HEADER);
             return Optional.of(new UnreadableContent(header, "the properties are malformed"));
         }
         return Optional.ofNullable((UnreadableContent) message.getUserContext(UnreadableContent.class));
+    }
+
+    /** Returns whether the message would be taken for a placeholder if the engine stored it as a large message. */
+    static boolean isImitatedBy(Message message) {
+        return message instanceof CoreMessage && message.getObjectProperty(HEADER) instanceof byte[];
     }
 
     void attachTo(Message placeholder) {

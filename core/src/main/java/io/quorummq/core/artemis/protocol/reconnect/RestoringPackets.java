@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.reconnect;
 
+import io.quorummq.core.artemis.extension.SessionChannels;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.Interceptor;
@@ -66,7 +67,7 @@ public final class RestoringPackets implements Interceptor, ActiveMQServerSessio
         if (!mayRestore(packet)) {
             return true;
         }
-        var channel = ((CoreRemotingConnection) connection).getChannel(packet.getChannelID(), -1);
+        var channel = SessionChannels.of(packet, connection);
         if (channel.getConfirmationWindowSize() != -1
                 && channel.getHandler() instanceof ServerSessionPacketHandler handler) {
             var expected = sessions.get(handler.getSession());

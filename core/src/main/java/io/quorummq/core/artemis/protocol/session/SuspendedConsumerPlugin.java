@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.extension.SessionChannels;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.Interceptor;
-import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.ServerSessionPacketHandler;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCreateConsumerMessage;
@@ -20,7 +20,7 @@ public final class SuspendedConsumerPlugin implements Interceptor, ActiveMQServe
     @Override
     public boolean intercept(Packet packet, RemotingConnection connection) {
         if (packet instanceof SessionCreateConsumerMessage request) {
-            var channel = ((CoreRemotingConnection) connection).getChannel(packet.getChannelID(), -1);
+            var channel = SessionChannels.of(packet, connection);
             if (channel.getHandler() instanceof ServerSessionPacketHandler handler
                     && handler.getSession() instanceof TenantSession session) {
                 session.suspended().expect(request, channel, this);

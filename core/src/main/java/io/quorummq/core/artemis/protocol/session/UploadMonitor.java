@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.extension.SessionChannels;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.storage.upload.Upload;
 import io.quorummq.core.artemis.storage.upload.Uploads;
@@ -63,8 +64,7 @@ public final class UploadMonitor implements Uploads, Interceptor {
     @Override
     public boolean intercept(Packet packet, RemotingConnection connection) {
         if (packet instanceof SessionSendLargeMessage header
-                && connection instanceof CoreRemotingConnection core
-                && core.getChannel(packet.getChannelID(), -1).getHandler() instanceof ServerSessionPacketHandler handler
+                && SessionChannels.of(packet, connection).getHandler() instanceof ServerSessionPacketHandler handler
                 && handler.getSession() instanceof TenantSession session) {
             var head = header.getLargeMessage();
             Upload.expect(

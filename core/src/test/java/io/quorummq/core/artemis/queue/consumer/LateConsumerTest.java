@@ -24,7 +24,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQNotConnectedException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -94,6 +96,23 @@ final class LateConsumerTest {
     void amqpConsumerOfASpreadTenantEndsIfItsQueueIsDeletedWhileItOpens(@TempDir Path home) throws Exception {
         try (var shards = LinkedShards.start(home, TestEngine::inMemory, "far")) {
             assertAmqpConsumerEnds(shards.shard(0));
+            assertRemoteConsumerIsNotLeftWaiting(shards);
+        }
+    }
+
+    /** The notice precedes the owner's response, so the consumer is opened again, which creates its queue. */
+    private static void assertRemoteConsumerIsNotLeftWaiting(LinkedShards shards) throws Exception {
+        var owner = shards.shard(1);
+        owner.create("far", QueueAttributes.DEFAULT);
+        var deleted = deleteOnce(owner.server(), "far", true);
+        try (var connection = shards.shard(0).amqp()) {
+            var session = connection.createSession();
+
+            var consumer = session.createConsumer(session.createQueue("far"));
+            owner.sendTo("far", "again", Duration.ZERO);
+
+            assertThat(deleted).isDone();
+            assertThat(consumer.receive(20_000)).isNotNull();
         }
     }
 
@@ -164,6 +183,38 @@ final class LateConsumerTest {
 
             create(name, false);
             engine.sendTo(name, "again", Duration.ZERO);
+
+            assertThat(consumer.receive(20_000)).isNotNull();
+        }
+    }
+
+    @Test
+    void coreConsumerIsRestoredAgainIfItIsRejectedAfterAReconnect() throws Exception {
+        var name = create("rejected", false);
+        var factory = new ActiveMQConnectionFactory(
+                "tcp://127.0.0.1:" + engine.port() + "?reconnectAttempts=-1&retryInterval=10");
+        try (factory;
+                var connection =
+                        factory.createConnection(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
+            connection.start();
+            var session = connection.createSession();
+            var consumer = session.createConsumer(session.createQueue("rejected"));
+            var rejected = new CompletableFuture<Void>();
+            engine.server().registerBrokerPlugin(new ActiveMQServerConsumerPlugin() {
+                @Override
+                public void beforeCreateConsumer(
+                        long id, QueueBinding binding, SimpleString filter, boolean browses, boolean supportsLarge)
+                        throws ActiveMQException {
+                    if (binding.getUniqueName().equals(name) && rejected.complete(null)) {
+                        throw new ActiveMQSecurityException("not yet");
+                    }
+                }
+            });
+
+            var core = (ClientSessionInternal) ((ActiveMQSession) session).getCoreSession();
+            core.getConnection().fail(new ActiveMQNotConnectedException());
+            now(rejected);
+            engine.sendTo("rejected", "again", Duration.ZERO);
 
             assertThat(consumer.receive(20_000)).isNotNull();
         }

@@ -16,6 +16,11 @@ enum UpgradeStep {
     HELM("Helm"),
     RESTORES("Restores"),
     SCRIPTS("Scripts"),
+    AMQP_SUBSCRIPTIONS("AMQP subscriptions"),
+    DESTINATIONS("Destinations"),
+    FORWARDING("Messages that are sent on"),
+    MQTT("MQTT"),
+    SPREAD_TENANTS_AND_DISKS("Spread tenants and disks"),
     APPLICATIONS("Applications"),
     RETENTION("Retention"),
     SUBSCRIPTION_OWNERS("Subscription owners");

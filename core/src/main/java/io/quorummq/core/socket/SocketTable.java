@@ -1,6 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.socket;
 
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -9,9 +15,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The tables in which Linux lists the TCP sockets of this network namespace. A search reads them up to its result. */
@@ -33,11 +37,14 @@ enum SocketTable {
 
     private final int addressBytes;
 
+    /** A connection as its local end sees it. */
+    record Connection(InetSocketAddress local, InetSocketAddress remote) {}
+
     /** An open socket, which its inode identifies. */
     record Entry(SocketTable table, String addresses, long uid, long inode) {
         boolean isStillOpen() throws IOException {
             for (var search = 0; search < SEARCHES_MAX; search++) {
-                if (table.find(List.of(addresses), row -> true).equals(Optional.of(this))) {
+                if (table.find(Set.of(addresses), 1, false).containsValue(this)) {
                     return true;
                 }
             }
@@ -54,26 +61,33 @@ enum SocketTable {
         return Files.exists(IPV4.file);
     }
 
-    /** Returns the socket at the remote end of a connection, unless it has been closed or has not been accepted. */
-    static Optional<Entry> peerOf(InetSocketAddress local, InetSocketAddress remote) throws IOException {
+    /** Returns the sockets at the remote ends of connections, except those that are closed or not yet accepted. */
+    static Map<Connection, Entry> peersOf(Collection<Connection> connections) throws IOException {
+        var found = new HashMap<Connection, Entry>();
         for (var search = 0; search < SEARCHES_MAX; search++) {
             for (var table : values()) {
-                var found = table.find(List.of(table.format(remote) + " " + table.format(local)), row -> true);
-                if (found.isPresent()) {
-                    return found;
-                }
+                var missing = new HashMap<String, Connection>();
+                connections.stream()
+                        .filter(connection -> !found.containsKey(connection))
+                        .forEach(connection -> missing.put(
+                                table.format(connection.remote()) + " " + table.format(connection.local()), connection));
+                table.find(missing.keySet(), missing.size(), false)
+                        .forEach((addresses, entry) -> found.put(Objects.requireNonNull(missing.get(addresses)), entry));
             }
         }
-        return Optional.empty();
+        return found;
     }
 
-    /** Returns the socket that would accept a connection to the address. The order is that of the kernel's choice. */
-    static Optional<Entry> listenerAt(InetSocketAddress address) throws IOException {
+    /**
+     * Returns the socket that would accept a connection to the address. The order is that of the kernel's choice.
+     *
+     * @param readsAll false to read only the listeners at the top of the tables. Linux lists all of them there, but its
+     *     emulations may not.
+     */
+    static Optional<Entry> listenerAt(InetSocketAddress address, boolean readsAll) throws IOException {
         var port = address.getPort();
         var anyIpv4 = new InetSocketAddress("0.0.0.0", port);
         for (var search = 0; search < SEARCHES_MAX; search++) {
-            // Linux lists the listeners first, but its emulations may not.
-            var readsAll = search > 0;
             var found = IPV6.findListener(readsAll, IPV6.format(address));
             if (found.isEmpty() && address.getAddress() instanceof Inet4Address) {
                 found = IPV4.findListener(readsAll, IPV4.format(address), IPV4.format(anyIpv4));
@@ -89,31 +103,36 @@ enum SocketTable {
     }
 
     private Optional<Entry> findListener(boolean readsAll, String... addresses) throws IOException {
-        var listening = " " + unspecified(0) + " " + LISTENING;
-        return find(
-                Stream.of(addresses).map(address -> address + listening).toList(),
-                row -> readsAll || row.contains(listening));
+        var wanted = Stream.of(addresses).map(address -> address + " " + unspecified(0)).collect(Collectors.toSet());
+        return find(wanted, 1, !readsAll).values().stream().findFirst();
     }
 
-    private Optional<Entry> find(List<String> patterns, Predicate<String> continues) throws IOException {
-        if (!Files.exists(file)) {
-            return Optional.empty();
+    /** Reads until it has found {@code count} sockets, and returns them by their local and remote address. */
+    private Map<String, Entry> find(Set<String> wanted, int count, boolean endsAfterListeners) throws IOException {
+        var found = new HashMap<String, Entry>();
+        if (count == 0 || !Files.exists(file)) {
+            return found;
         }
+        var length = 2 * unspecified(0).length() + 1;
         try (var rows = Files.newBufferedReader(file)) {
             var unusedHeading = rows.readLine();
-            for (var row = rows.readLine(); row != null && continues.test(row); row = rows.readLine()) {
-                var pattern = patterns.stream().filter(row::contains).findFirst();
-                if (pattern.isPresent()) {
+            for (String row; found.size() < count && (row = rows.readLine()) != null; ) {
+                var start = row.indexOf(": ") + 2;
+                if (endsAfterListeners && !row.startsWith(LISTENING, start + length + 1)) {
+                    break;
+                }
+                var addresses = row.substring(start, start + length);
+                if (wanted.contains(addresses)) {
                     var columns = row.strip().split(" +", -1);
                     var inode = Long.parseLong(columns[INODE_COLUMN]);
                     // A socket that no process holds has no inode, and can appear to belong to root.
                     if (inode != 0) {
-                        return Optional.of(new Entry(this, pattern.get(), Long.parseLong(columns[UID_COLUMN]), inode));
+                        found.put(addresses, new Entry(this, addresses, Long.parseLong(columns[UID_COLUMN]), inode));
                     }
                 }
             }
         }
-        return Optional.empty();
+        return found;
     }
 
     private String unspecified(int port) {

@@ -4,6 +4,12 @@ package io.quorummq.core.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
+import java.net.ConnectException;
+import java.net.URISyntaxException;
+import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.core.socket.SocketOwners.UntrustedUserException;
 import io.quorummq.testing.OtherUserProxy;
 import java.io.IOException;
@@ -91,6 +97,74 @@ final class SocketOwnersTest {
 
             SocketOwners.requireTrustedListener(new InetSocketAddress(HOST, proxy.port()))
                     .requireUnchanged();
+        }
+    }
+
+    @Test
+    void connectionsThatAreCheckedTogetherGetTheirOwnResults() throws Exception {
+        try (var server = new ServerSocket(0, 0, HOST);
+                var proxy = new OtherUserProxy(server.getLocalPort());
+                var own = new Socket(HOST, server.getLocalPort());
+                var ofOwn = server.accept();
+                var foreign = new Socket(HOST, proxy.port());
+                var ofForeign = server.accept()) {
+            var sockets = List.of(own, foreign, ofOwn, ofForeign);
+            var results = IntStream.range(0, 200)
+                    .mapToObj(i -> sockets.get(i % sockets.size()))
+                    .map(socket -> SocketOwners.checkPeer(socket.getLocalSocketAddress(), socket.getRemoteSocketAddress())
+                            .handle((done, failure) -> failure == null))
+                    .toList();
+
+            for (var i = 0; i < results.size(); i++) {
+                assertThat(results.get(i).get(1, TimeUnit.MINUTES)).isEqualTo(i % 2 == 0);
+            }
+        }
+    }
+
+    @Test
+    void portWithoutAListenerRefusesTheConnection() throws IOException {
+        try (var unused = new Socket()) {
+            unused.bind(new InetSocketAddress(HOST, 0));
+
+            assertThatIOException()
+                    .isThrownBy(() -> SocketOwners.requireTrustedListener(new InetSocketAddress(HOST, unused.getLocalPort())))
+                    .isExactlyInstanceOf(ConnectException.class);
+        }
+    }
+
+    @Test
+    void usersThatANamespaceShowsAsNobodyAreToldApart() throws Exception {
+        try (var proxy = new OtherUserProxy(1)) {
+            if (new ProcessBuilder("sh", "-c", "unshare --user true").start().waitFor() != 0) {
+                MissingPrerequisite.skipTest("needs user namespaces and unshare");
+            }
+            var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            var command = new ProcessBuilder("unshare", "--user", java, Unmapped.class.getName(), "" + proxy.port());
+            command.environment().put("CLASSPATH", locationOf(Unmapped.class) + ":" + locationOf(SocketOwners.class));
+
+            var output = command.redirectErrorStream(true).start().inputReader().lines().toList();
+
+            assertThat(output).contains("trusted", "rejected");
+        }
+    }
+
+    private static Path locationOf(Class<?> type) throws URISyntaxException {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+    }
+
+    /** Checks a listener of its own and the given port, in a namespace that maps no user. */
+    static final class Unmapped {
+        private Unmapped() {}
+
+        public static void main(String[] arguments) throws IOException {
+            var host = InetAddress.getLoopbackAddress();
+            try (var own = new ServerSocket(0, 0, host)) {
+                SocketOwners.requireTrustedListener(new InetSocketAddress(host, own.getLocalPort()));
+                System.out.println("trusted");
+                SocketOwners.requireTrustedListener(new InetSocketAddress(host, Integer.parseInt(arguments[0])));
+            } catch (UntrustedUserException e) {
+                System.out.println("rejected");
+            }
         }
     }
 

@@ -328,7 +328,7 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
                     logConnectionFailure(node, status);
                 }
                 var hint =
-                        tls == null && !ConnectionFailures.nobodyListens(status) ? "; that node may require TLS" : "";
+                        tls == null && !ConnectionFailures.nobodyListens(status) ? "; that node may require TLS, or run as another operating system user" : "";
                 return new NotSentException(
                         what + " was not reached: " + ConnectionFailures.reason(status) + hint, status.asException());
             }

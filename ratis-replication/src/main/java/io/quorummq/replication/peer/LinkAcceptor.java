@@ -4,7 +4,6 @@ package io.quorummq.replication.peer;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.core.socket.SocketOwners.UntrustedUserException;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -13,7 +12,6 @@ import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.grpc.netty.ProtocolNegotiationEvent;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
-import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelFutureListener;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
@@ -62,6 +60,8 @@ final class LinkAcceptor implements ProtocolNegotiator {
     private final class LinkDetector extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler http2;
         private @Nullable ProtocolNegotiationEvent begin;
+        private boolean isTrusted = tls != null;
+        private boolean isChecking;
 
         LinkDetector(GrpcHttp2ConnectionHandler http2) {
             this.http2 = http2;
@@ -93,9 +93,12 @@ final class LinkAcceptor implements ProtocolNegotiator {
             if (in.readableBytes() < Long.BYTES) {
                 return;
             }
-            if (!context.channel().isOpen() || (tls == null && !isTrusted(context.channel()))) {
+            if (!context.channel().isOpen()) {
                 in.skipBytes(in.readableBytes());
-                var unused = context.close();
+                return;
+            }
+            if (!isTrusted) {
+                checkCaller(context);
                 return;
             }
             if (service != null && in.getLong(in.readerIndex()) == LinkTransport.GREETING) {
@@ -109,18 +112,39 @@ final class LinkAcceptor implements ProtocolNegotiator {
             context.pipeline().remove(this);
         }
 
-        private boolean isTrusted(Channel channel) {
-            try {
-                SocketOwners.requireTrustedPeer(channel.localAddress(), channel.remoteAddress());
-                return true;
-            } catch (UntrustedUserException e) {
-                if (rejections.allows()) {
-                    LOG.warn("Rejected a connection to the peer port: {}", e.getMessage());
-                }
-            } catch (IOException e) {
-                LOG.debug("Failed to identify a caller of the peer port", e);
+        /** The decoder would request more data, although reading is paused. */
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+            if (!isChecking) {
+                super.channelReadComplete(context);
             }
-            return false;
+        }
+
+        private void checkCaller(ChannelHandlerContext context) {
+            if (!isChecking) {
+                isChecking = true;
+                var channel = context.channel();
+                channel.config().setAutoRead(false);
+                var unused = SocketOwners.checkPeer(channel.localAddress(), channel.remoteAddress())
+                        .whenCompleteAsync((done, failure) -> resume(context, failure), context.executor());
+            }
+        }
+
+        private void resume(ChannelHandlerContext context, @Nullable Throwable failure) {
+            if (failure == null) {
+                isTrusted = true;
+                isChecking = false;
+                context.channel().config().setAutoRead(true);
+                // Decodes the bytes that have waited.
+                context.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER).fireChannelReadComplete();
+                return;
+            }
+            if (failure instanceof UntrustedUserException && rejections.allows()) {
+                LOG.warn("Rejected a connection to the peer port: {}", failure.getMessage());
+            } else {
+                LOG.debug("Failed to identify a caller of the peer port", failure);
+            }
+            var unused = context.close();
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // A client that does not receive the greeting disconnects.

@@ -21,7 +21,7 @@ record ClientIdentity(
         String destination,
         @Nullable String proxyVersion,
         @Nullable Tls tls) {
-    private static final Pattern LOOPBACK = Pattern.compile("127(\\.\\d{1,3}){3}:\\d{1,5}");
+    private static final Pattern LOOPBACK = Pattern.compile("(127(\\.\\d{1,3}){3}|\\[?(0:){7}1]?):\\d{1,5}");
 
     /**
      * The result of a client's TLS handshake.

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.core.thread.CauseChain;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +89,7 @@ final class RelayPort {
                     request.nodeId(),
                     request.acceptor());
             RelayResponse.UNKNOWN_ACCEPTOR.sendAndClose(channel);
-        } else if (mayRelay(channel, client, port.settings())) {
+        } else {
             port.settings().configureBuffers(channel);
             var connection = new PendingConnection(
                     channel,
@@ -106,19 +105,15 @@ final class RelayPort {
     }
 
     /**
-     * Closes the connection if another local user makes claims about a client. Finding a caller's user reads all sockets,
-     * which is skipped for a client that any local user could be by connecting to the acceptor.
+     * Returns whether the request makes claims about a client. Finding a caller's user reads all sockets, which is skipped
+     * for a client that any local user could be by connecting to the acceptor.
      */
-    private boolean mayRelay(Channel channel, ClientIdentity client, AcceptorSettings acceptor) {
-        try {
-            if (settings.tls() == null && !(client.isPlainLoopback() && acceptor.isPlain())) {
-                SocketOwners.requireTrustedPeer(channel.localAddress(), channel.remoteAddress());
-            }
-            return true;
-        } catch (IOException e) {
-            drop(channel, String.valueOf(e.getMessage()));
-            return false;
-        }
+    private boolean needsTrustedCaller(RelayRequest request) {
+        var client = request.client();
+        var port = ports.get(request.acceptor());
+        return settings.tls() == null
+                && client != null
+                && !(client.isPlainLoopback() && port != null && port.settings().isPlain());
     }
 
     private static String addressOf(Channel channel) {
@@ -173,10 +168,36 @@ final class RelayPort {
             } else {
                 RelayRequest.decode(input).ifPresent(request -> {
                     isDone = true;
-                    context.pipeline().remove(this);
-                    handle(context.channel(), request);
+                    if (needsTrustedCaller(request)) {
+                        checkCaller(context, request);
+                    } else {
+                        finish(context, request);
+                    }
                 });
             }
+        }
+
+        private void checkCaller(ChannelHandlerContext context, RelayRequest request) {
+            var channel = context.channel();
+            unauthenticated.remove(channel);
+            var unused = SocketOwners.checkPeer(channel.localAddress(), channel.remoteAddress())
+                    .whenCompleteAsync(
+                            (done, failure) -> {
+                                if (!channel.isOpen()) {
+                                    return;
+                                }
+                                if (failure == null) {
+                                    finish(context, request);
+                                } else {
+                                    drop(channel, String.valueOf(failure.getMessage()));
+                                }
+                            },
+                            context.executor());
+        }
+
+        private void finish(ChannelHandlerContext context, RelayRequest request) {
+            context.pipeline().remove(this);
+            handle(context.channel(), request);
         }
 
         @Override

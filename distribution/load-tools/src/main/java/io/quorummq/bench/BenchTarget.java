@@ -1,16 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
+import org.jspecify.annotations.Nullable;
 import io.quorummq.core.credential.Credential;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A broker to benchmark, described by a name for the report, a protocol, a URI and a login. */
-record BenchTarget(String name, Protocol protocol, String uri, Optional<Credential> login) {
+record BenchTarget(String name, Protocol protocol, String uri, Optional<Credential> login, @Nullable KeyGuard guard) {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]+)=(.+)");
     private static final Pattern LOGIN_IN_URI = Pattern.compile("([a-z]+://)([^:@/?]+):([^@/?]*)@(.+)");
     private static final Pattern PASSWORD_OPTION = Pattern.compile("(?i)(password=)[^&;,)]*");
+
+    BenchTarget(String name, Protocol protocol, String uri, Optional<Credential> login) {
+        this(name, protocol, uri, login, null);
+    }
 
     /**
      * Parses {@code NAME=URI}. A login in the URI ({@code scheme://user:password@host}) takes precedence over the given
@@ -33,6 +38,11 @@ record BenchTarget(String name, Protocol protocol, String uri, Optional<Credenti
             return new BenchTarget(name, protocol.orElseGet(() -> Protocol.ofUri(plain)), plain, Optional.of(own));
         }
         return new BenchTarget(name, protocol.orElseGet(() -> Protocol.ofUri(uri)), uri, login);
+    }
+
+    /** Returns this target for a login that is the key of an instance directory. */
+    BenchTarget guarded() {
+        return new BenchTarget(name, protocol, uri, login, new KeyGuard(uri));
     }
 
     /** Returns the URI for reports and errors, without the passwords of key stores and trust stores. */

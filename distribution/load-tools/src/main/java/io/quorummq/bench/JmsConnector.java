@@ -28,6 +28,11 @@ final class JmsConnector implements AutoCloseable {
             this.consumers = core(target.uri());
         }
         this.target = target;
+        var guard = target.guard();
+        if (guard != null) {
+            var key = target.login().orElseThrow().secretKey();
+            List.of(producers, consumers).forEach(factory -> guard.protect(factory, key));
+        }
     }
 
     /**

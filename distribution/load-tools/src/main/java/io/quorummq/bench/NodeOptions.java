@@ -77,7 +77,7 @@ final class NodeOptions {
                 .findFirst();
         if (found.isPresent()) {
             var url = role.equals(LEADER) ? list.beginningWith(found.getAsInt()) : list.only(found.getAsInt());
-            return new BenchTarget(target.name(), target.protocol(), url, target.login());
+            return new BenchTarget(target.name(), target.protocol(), url, target.login(), target.guard());
         }
         var problem = "no " + role + " was found at the admin endpoints " + String.join(",", endpoints)
                 + "; set them with --admin";

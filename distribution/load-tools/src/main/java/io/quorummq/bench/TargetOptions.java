@@ -3,22 +3,16 @@ package io.quorummq.bench;
 
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.socket.SocketOwners;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command-line options that select the brokers to benchmark, with their protocols and logins. */
 final class TargetOptions {
-    private static final Pattern PLAIN_ENDPOINT = Pattern.compile("(?:http|tcp|amqp)://([^/?,()]+):(\\d{1,5})");
-
     @Option(
             names = "--target",
             paramLabel = "NAME=URI",
@@ -69,24 +63,12 @@ final class TargetOptions {
                         + " uses CMQ, which requires signed requests: specify --user and --password, --home, or"
                         + " QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY");
             }
-            if (user == null && !login.isFromEnvironment() && target.login().equals(login.find())) {
-                target.login().ifPresent(key -> requireTrustedListeners(target));
-            }
         }
-        return chosen;
+        return chosen.stream().map(target -> usesKeyOfInstance(target) ? target.guarded() : target).toList();
     }
 
-    /** Keeps the key of an instance directory from another user's program on the port of a stopped node. */
-    private static void requireTrustedListeners(BenchTarget target) {
-        for (var found = PLAIN_ENDPOINT.matcher(target.uri()); found.find(); ) {
-            try {
-                SocketOwners.requireTrustedListener(
-                        new InetSocketAddress(found.group(1), Integer.parseInt(found.group(2))));
-            } catch (IOException e) {
-                throw new IllegalArgumentException(
-                        "cannot use the key of the instance directory at " + found.group() + ": " + e.getMessage(), e);
-            }
-        }
+    private boolean usesKeyOfInstance(BenchTarget target) {
+        return user == null && !login.isFromEnvironment() && target.login().isPresent() && target.login().equals(login.find());
     }
 
     private List<BenchTarget> chosen() {

@@ -3,6 +3,10 @@ package io.quorummq.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.Optional;
+import io.quorummq.core.credential.Credential;
+import jakarta.jms.JMSException;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -415,6 +419,26 @@ class BenchCommandTest {
 
             assertThat(code).isNotZero();
             assertThat(err.toString()).contains("user " + OtherUserProxy.STRANGER);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tcp", "amqp"})
+    void sendsNoKeyOfAnInstanceToAUserThatTakesThePortDuringARun(String scheme) throws Exception {
+        try (var broker = new PlainArtemis()) {
+            var node = new OtherUserProxy(0, 0, broker.port());
+            var login = Optional.of(new Credential("AKIDbench", "keyOfTheTestUser"));
+            var target = BenchTarget.of("server", scheme + "://127.0.0.1:" + node.port(), Optional.empty(), login);
+            try (var connector = new JmsConnector(target.guarded(), 1)) {
+                try (node) {
+                    connector.forProducer().close();
+                }
+
+                var stranger = new OtherUserProxy(OtherUserProxy.STRANGER, node.port(), broker.port());
+                try (stranger) {
+                    assertThatThrownBy(connector::forProducer).isInstanceOf(JMSException.class);
+                }
+            }
         }
     }
 

@@ -55,6 +55,13 @@ final class SecurityMistakesTest {
     }
 
     @Test
+    void peerPortOnANetworkWithoutCertificates() throws IOException {
+        write("cluster.properties", Files.readString(home.cluster()).replace("127.0.0.1", "192.0.2.1"));
+
+        assertDoesNotStart("node.crt is missing, so nothing protects the peer port 192.0.2.1");
+    }
+
+    @Test
     void misspelledPermission() throws IOException {
         replace("</acceptors>", """
                 </acceptors><security-settings><security-setting match="#">

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
@@ -23,7 +24,7 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls, int sha
 
     /**
      * Copies the map and rejects nodes that could not reach each other. TLS is always enabled if the nodes are not on
-     * loopback addresses.
+     * loopback addresses, or if this system cannot identify local users.
      */
     public ClusterPlan {
         if (shards < 1 || shards > ReplicationSettings.SHARDS_MAX) {
@@ -40,7 +41,7 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls, int sha
             }
         });
         requireReachable(addresses);
-        isTls = isTls || addresses.keySet().stream().anyMatch(address -> !isLoopback(address));
+        isTls = isTls || !SocketOwners.isSupported() || addresses.keySet().stream().anyMatch(address -> !isLoopback(address));
     }
 
     /** Plans a cluster with one shard. */

@@ -3,6 +3,7 @@ package io.quorummq.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.InstantSource;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
@@ -161,7 +162,14 @@ public final class InstanceDirectoryInitializer {
      */
     private void bootstrapSingleNodeCluster(InstanceDirectory home) {
         var clusterId = uuid();
-        var address = ClusterPlan.singleNode(PortSettings.USUAL, false).addresses();
+        var plan = ClusterPlan.singleNode(PortSettings.USUAL, false);
+        var address = plan.addresses();
+        if (plan.isTls()) {
+            var authority = CertificateAuthority.create(clusterId, InstantSource.system(), firstCredential.random());
+            createDirectory(home.tls());
+            address.forEach((label, node) -> authority.issue(label, node.host(), home.tls()));
+            authority.writeKey(home.tls());
+        }
         new IdentityFiles(home.data()).write(new BootstrapToken(clusterId, ONLY_NODE, Map.of(ONLY_NODE, uuid())));
         new ClusterConfiguration(clusterId, ONLY_NODE, address).write(home.cluster());
     }

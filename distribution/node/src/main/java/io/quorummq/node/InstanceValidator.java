@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import java.net.InetSocketAddress;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.admin.AdminPlugin;
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.config.InstanceDirectory;
@@ -57,7 +59,7 @@ public final class InstanceValidator {
         collectErrors(this::readBroker);
         collectErrors(() -> users = new UserMigration(home, new SecureRandom(), hasExternalLogins));
         if (isQuorumMqInstance()) {
-            collectErrors(() -> ClusterConfiguration.read(home.cluster()));
+            collectErrors(() -> requireProtectedPeerPort(home));
             collectErrors(this::readTls);
             if (Files.exists(home.credentials())) {
                 collectErrors(this::readCredentials);
@@ -130,6 +132,7 @@ public final class InstanceValidator {
             InstanceDirectory home, BrokerConfiguration configuration, SecureRandom random) {
         requireUsable(configuration);
         requireCompleteMirrors(home, configuration);
+        requireProtectedPeerPort(home);
         var hasExternalLogins = NodeLogins.settingsOf(configuration).isEnabled();
         var ofUsers = new UserMigration(home, random, hasExternalLogins)
                 .findings(configuration.hasPermissions(), hasExternalLogins);
@@ -207,6 +210,21 @@ public final class InstanceValidator {
                     .read()
                     .ifPresent(text ->
                             new ClusterCredentialStore(home.credentials().toString(), text).requireValidSeed());
+        }
+    }
+
+    /** Without certificates, only the check of local users keeps others from controlling the cluster. */
+    private static void requireProtectedPeerPort(InstanceDirectory home) {
+        var own = ClusterConfiguration.read(home.cluster()).own();
+        var certificate = home.tls().resolve(TlsFiles.CERTIFICATE);
+        if (Files.exists(certificate)) {
+            return;
+        }
+        var address = new InetSocketAddress(own.host(), own.port()).getAddress();
+        if (!SocketOwners.isSupported() || address == null || !address.isLoopbackAddress()) {
+            throw new ConfigurationException(certificate + " is missing, so nothing protects the peer port " + own
+                    + "; allowed without node certificates: a loopback address on Linux. Restore the files in "
+                    + home.tls() + ", or restore a backup into a cluster from 'quorummq create --tls'");
         }
     }
 

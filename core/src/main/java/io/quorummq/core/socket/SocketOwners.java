@@ -3,26 +3,26 @@ package io.quorummq.core.socket;
 
 import io.quorummq.core.socket.SocketTable.Connection;
 import io.quorummq.core.thread.Threads;
-import java.net.Proxy;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.Proxy;
+import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +92,8 @@ public final class SocketOwners {
         var checks = new ArrayList<PeerCheck>();
         WAITING.drainTo(checks);
         try {
-            var peers = SocketTable.peersOf(checks.stream().map(PeerCheck::connection).toList());
+            var peers = SocketTable.peersOf(
+                    checks.stream().map(PeerCheck::connection).toList());
             for (var check : checks) {
                 try {
                     requireTrustedPeer(check.connection(), peers);

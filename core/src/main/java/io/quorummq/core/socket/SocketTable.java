@@ -1,12 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.socket;
 
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -14,8 +8,14 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The tables in which Linux lists the TCP sockets of this network namespace. A search reads them up to its result. */
@@ -70,9 +70,11 @@ enum SocketTable {
                 connections.stream()
                         .filter(connection -> !found.containsKey(connection))
                         .forEach(connection -> missing.put(
-                                table.format(connection.remote()) + " " + table.format(connection.local()), connection));
+                                table.format(connection.remote()) + " " + table.format(connection.local()),
+                                connection));
                 table.find(missing.keySet(), missing.size(), false)
-                        .forEach((addresses, entry) -> found.put(Objects.requireNonNull(missing.get(addresses)), entry));
+                        .forEach(
+                                (addresses, entry) -> found.put(Objects.requireNonNull(missing.get(addresses)), entry));
             }
         }
         return found;
@@ -103,7 +105,9 @@ enum SocketTable {
     }
 
     private Optional<Entry> findListener(boolean readsAll, String... addresses) throws IOException {
-        var wanted = Stream.of(addresses).map(address -> address + " " + unspecified(0)).collect(Collectors.toSet());
+        var wanted = Stream.of(addresses)
+                .map(address -> address + " " + unspecified(0))
+                .collect(Collectors.toSet());
         return find(wanted, 1, !readsAll).values().stream().findFirst();
     }
 

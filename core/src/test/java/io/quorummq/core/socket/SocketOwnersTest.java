@@ -4,23 +4,23 @@ package io.quorummq.core.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import java.util.List;
-import java.util.stream.IntStream;
-import java.util.concurrent.TimeUnit;
-import java.net.ConnectException;
-import java.net.URISyntaxException;
-import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.core.socket.SocketOwners.UntrustedUserException;
+import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.testing.OtherUserProxy;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
+import java.net.URISyntaxException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,7 +111,8 @@ final class SocketOwnersTest {
             var sockets = List.of(own, foreign, ofOwn, ofForeign);
             var results = IntStream.range(0, 200)
                     .mapToObj(i -> sockets.get(i % sockets.size()))
-                    .map(socket -> SocketOwners.checkPeer(socket.getLocalSocketAddress(), socket.getRemoteSocketAddress())
+                    .map(socket -> SocketOwners.checkPeer(
+                                    socket.getLocalSocketAddress(), socket.getRemoteSocketAddress())
                             .handle((done, failure) -> failure == null))
                     .toList();
 
@@ -127,7 +128,8 @@ final class SocketOwnersTest {
             unused.bind(new InetSocketAddress(HOST, 0));
 
             assertThatIOException()
-                    .isThrownBy(() -> SocketOwners.requireTrustedListener(new InetSocketAddress(HOST, unused.getLocalPort())))
+                    .isThrownBy(() ->
+                            SocketOwners.requireTrustedListener(new InetSocketAddress(HOST, unused.getLocalPort())))
                     .isExactlyInstanceOf(ConnectException.class);
         }
     }
@@ -142,7 +144,11 @@ final class SocketOwnersTest {
             var command = new ProcessBuilder("unshare", "--user", java, Unmapped.class.getName(), "" + proxy.port());
             command.environment().put("CLASSPATH", locationOf(Unmapped.class) + ":" + locationOf(SocketOwners.class));
 
-            var output = command.redirectErrorStream(true).start().inputReader().lines().toList();
+            var output = command.redirectErrorStream(true)
+                    .start()
+                    .inputReader()
+                    .lines()
+                    .toList();
 
             assertThat(output).contains("trusted", "rejected");
         }

@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
-import org.jspecify.annotations.Nullable;
 import io.quorummq.core.credential.Credential;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A broker to benchmark, described by a name for the report, a protocol, a URI and a login. */
-record BenchTarget(String name, Protocol protocol, String uri, Optional<Credential> login, @Nullable KeyGuard guard) {
+record BenchTarget(
+        String name,
+        Protocol protocol,
+        String uri,
+        Optional<Credential> login,
+        @Nullable KeyGuard guard) {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]+)=(.+)");
     private static final Pattern LOGIN_IN_URI = Pattern.compile("([a-z]+://)([^:@/?]+):([^@/?]*)@(.+)");
     private static final Pattern PASSWORD_OPTION = Pattern.compile("(?i)(password=)[^&;,)]*");

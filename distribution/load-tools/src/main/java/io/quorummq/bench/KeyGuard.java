@@ -46,13 +46,15 @@ final class KeyGuard {
             core.getServerLocator().addOutgoingInterceptor(new OutgoingLoginFilter(this::maySendKeyTo));
             return;
         }
-        ((JmsConnectionFactory) factory).setExtension(JmsConnectionExtensions.PASSWORD_OVERRIDE.toString(), (connection, uri) -> {
-            if (!maySendKeyTo(uri)) {
-                throw new IllegalStateException("the node at " + uri.getAuthority() + " has stopped; to reconnect, set"
-                        + " QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY instead of using the instance directory");
-            }
-            return key;
-        });
+        ((JmsConnectionFactory) factory)
+                .setExtension(JmsConnectionExtensions.PASSWORD_OVERRIDE.toString(), (connection, uri) -> {
+                    if (!maySendKeyTo(uri)) {
+                        throw new IllegalStateException(
+                                "the node at " + uri.getAuthority() + " has stopped; to reconnect, set"
+                                        + " QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY instead of using the instance directory");
+                    }
+                    return key;
+                });
     }
 
     private boolean maySendKeyTo(URI uri) {

@@ -64,11 +64,16 @@ final class TargetOptions {
                         + " QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY");
             }
         }
-        return chosen.stream().map(target -> usesKeyOfInstance(target) ? target.guarded() : target).toList();
+        return chosen.stream()
+                .map(target -> usesKeyOfInstance(target) ? target.guarded() : target)
+                .toList();
     }
 
     private boolean usesKeyOfInstance(BenchTarget target) {
-        return user == null && !login.isFromEnvironment() && target.login().isPresent() && target.login().equals(login.find());
+        return user == null
+                && !login.isFromEnvironment()
+                && target.login().isPresent()
+                && target.login().equals(login.find());
     }
 
     private List<BenchTarget> chosen() {

@@ -2,11 +2,8 @@
 package io.quorummq.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.Optional;
-import io.quorummq.core.credential.Credential;
-import jakarta.jms.JMSException;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -14,7 +11,9 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorummq.cmqclient.FakeCmqServer;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.testing.OtherUserProxy;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

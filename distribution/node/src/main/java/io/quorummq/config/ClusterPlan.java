@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
-import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.NodeLabel;
@@ -41,7 +41,9 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls, int sha
             }
         });
         requireReachable(addresses);
-        isTls = isTls || !SocketOwners.isSupported() || addresses.keySet().stream().anyMatch(address -> !isLoopback(address));
+        isTls = isTls
+                || !SocketOwners.isSupported()
+                || addresses.keySet().stream().anyMatch(address -> !isLoopback(address));
     }
 
     /** Plans a cluster with one shard. */

@@ -3,7 +3,6 @@ package io.quorummq.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.time.InstantSource;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
@@ -18,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;

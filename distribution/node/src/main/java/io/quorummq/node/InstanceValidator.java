@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import java.net.InetSocketAddress;
-import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.admin.AdminPlugin;
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.config.InstanceDirectory;
@@ -20,6 +18,7 @@ import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.node.backup.BackupPlugin;
 import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.replication.ReplicationPlugin;
@@ -32,6 +31,7 @@ import io.quorummq.rest.http.CmqHttpServer;
 import io.quorummq.rest.transport.EndpointException;
 import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.InstantSource;

@@ -16,10 +16,14 @@ import io.quorummq.core.credential.NewKeys;
 import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.TextFile;
 import io.quorummq.core.login.LoginSettings;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.node.InstanceValidator;
 import io.quorummq.node.hardening.HardeningCheck;
 import io.quorummq.node.hardening.HardeningItem;
+import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.function.Predicate;
@@ -53,6 +57,7 @@ final class FileSurvey {
                         .isBlank()) {
             check.add(UpgradeStep.REDELIVERED_FLAG, flag + " is not set, and will be true");
         }
+        findNodesOfOtherUsers();
         findUsers();
         findExternalLogins(mayBeOld);
         findRouting();
@@ -64,6 +69,22 @@ final class FileSurvey {
         if (shards > 1) {
             check.add(UpgradeStep.SHARDS, "the cluster has " + shards + " shards");
         }
+    }
+
+    private void findNodesOfOtherUsers() throws IOException {
+        if (TlsFiles.in(home.tls()).isPresent()) {
+            return;
+        }
+        SocketOwners.trustOwnerOf(home.directory());
+        ClusterConfiguration.read(home.cluster()).nodes().forEach((label, node) -> {
+            try {
+                SocketOwners.requireTrustedListener(new InetSocketAddress(node.host(), node.port()));
+            } catch (SocketOwners.UntrustedUserException e) {
+                check.add(UpgradeStep.CONFIGURATION_FAULTS, "node " + label + " will be rejected: " + e.getMessage());
+            } catch (IOException e) {
+                // A stopped node has no user.
+            }
+        });
     }
 
     private void findUsers() {

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.localcluster.BrokerXmlEditor;
+import io.quorummq.replication.identity.ClusterConfiguration;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.testing.OtherUserProxy;
 import io.quorummq.upgrade.ReleaseFixtures;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +46,18 @@ final class UpgradeCheckTest {
                 .containsPattern("\\(Shared subscriptions\\): .*: sender, AKIDconsumer, mixed")
                 .containsPattern("will be unreadable: ops, no-roles, empty-roles")
                 .doesNotContain("Routing", "STOMP", "OIDC", "Metrics", "Shards");
+    }
+
+    @Test
+    void nodeOfAnotherOperatingSystemUserIsReported() throws Exception {
+        var home = unpack("no-settings");
+        try (var other = new OtherUserProxy(1)) {
+            ClusterConfiguration.read(home.cluster())
+                    .with("n9", new NodeAddress("127.0.0.1", other.port()))
+                    .write(home.cluster());
+
+            assertThat(report(home)).contains("node n9 will be rejected", "Run all nodes of the cluster as one user");
+        }
     }
 
     @Test

@@ -327,8 +327,9 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
                     drop(node, channel);
                     logConnectionFailure(node, status);
                 }
-                var hint =
-                        tls == null && !ConnectionFailures.nobodyListens(status) ? "; that node may require TLS, or run as another operating system user" : "";
+                var hint = tls == null && !ConnectionFailures.nobodyListens(status)
+                        ? "; that node may require TLS, or run as another operating system user"
+                        : "";
                 return new NotSentException(
                         what + " was not reached: " + ConnectionFailures.reason(status) + hint, status.asException());
             }

@@ -23,7 +23,9 @@ public record OutgoingLoginFilter(Predicate<InetSocketAddress> accepts) implemen
         }
         var connector = connection.getTransportConnection().getConnectorConfig().getParams();
         return accepts.test(new InetSocketAddress(
-                ConfigurationHelper.getStringProperty(TransportConstants.HOST_PROP_NAME, TransportConstants.DEFAULT_HOST, connector),
-                ConfigurationHelper.getIntProperty(TransportConstants.PORT_PROP_NAME, TransportConstants.DEFAULT_PORT, connector)));
+                ConfigurationHelper.getStringProperty(
+                        TransportConstants.HOST_PROP_NAME, TransportConstants.DEFAULT_HOST, connector),
+                ConfigurationHelper.getIntProperty(
+                        TransportConstants.PORT_PROP_NAME, TransportConstants.DEFAULT_PORT, connector)));
     }
 }

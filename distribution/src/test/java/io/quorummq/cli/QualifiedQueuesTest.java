@@ -169,7 +169,7 @@ final class QualifiedQueuesTest {
         assertThatThrownBy(() -> call("SendMessage queueName=ledger msgBody=rejected priority=0"))
                 .hasMessageContaining("filter is");
         assertThatThrownBy(() -> call("SendMessage queueName=shut msgBody=rejected"))
-                .hasMessageContaining("4440");
+                .hasMessageContaining("this queue is disabled");
         call("SendMessage queueName=ledger msgBody=x");
 
         assertDrains("ledger", "x");

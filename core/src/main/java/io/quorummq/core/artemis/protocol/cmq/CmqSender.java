@@ -158,6 +158,7 @@ final class CmqSender {
                         ? null
                         : "a queue whose filter matches the message; this queue's filter is "
                                 + filter.getFilterString();
+            case DISABLED -> "a queue that takes messages now; this queue is disabled";
             case NO_CONSUMER ->
                 "a queue that takes messages now; this queue has purge-on-no-consumers, and no consumer or"
                         + " waiting receive";

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.protocol.amqp;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Received;
 import org.apache.qpid.proton.amqp.messaging.Rejected;
 import org.apache.qpid.proton.amqp.messaging.Source;
@@ -27,14 +26,13 @@ final class DefaultOutcome {
     }
 
     /**
-     * Returns the deliveries that the destruction of the source accepts or rejects. Other outcomes need no action, because
-     * closing the consumer releases its messages.
+     * Returns the deliveries that the destruction of the source rejects. Closing the consumer releases the others,
+     * even with {@code accepted}, because the client may never have seen a message that has crossed its request to close.
      */
     static List<Delivery> applyToUnsettled(Sender link) {
         var settled = new ArrayList<Delivery>();
         if (link.getRemoteSource() instanceof Source source
-                && source.getDefaultOutcome() instanceof DeliveryState outcome
-                && (outcome instanceof Accepted || outcome instanceof Rejected)) {
+                && source.getDefaultOutcome() instanceof Rejected outcome) {
             for (var delivery = link.head(); delivery != null; delivery = delivery.next()) {
                 var isSent = !delivery.isBuffered() && !delivery.equals(link.current());
                 if (isSent && lacksOutcome(delivery)) {

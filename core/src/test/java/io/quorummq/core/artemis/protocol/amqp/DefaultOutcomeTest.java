@@ -56,7 +56,7 @@ final class DefaultOutcomeTest {
             rejected, SETTLE,          0, 1
             released, SETTLE,          1, 0
             modified, SETTLE,          1, 0
-            accepted, CLOSE_LINK,      0, 0
+            accepted, CLOSE_LINK,      1, 0
             rejected, CLOSE_LINK,      0, 1
             released, CLOSE_LINK,      1, 0
             accepted, DETACH,          1, 0

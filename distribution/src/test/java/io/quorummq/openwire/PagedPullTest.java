@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.Port;
 import io.quorummq.queues.TestNode;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a client that pulls is not told that a queue is empty while messages wait on its pages. */
+@LongGroup.Limits
 final class PagedPullTest {
     private static final int MESSAGES = 250;
 

@@ -120,7 +120,8 @@ public final class LongPollConsumer implements Consumer {
     /** Waits for the reads themselves, which can take longer than any fixed time. */
     private void endAfterPageReads(PendingReceive<?> request) {
         if (PagedPull.appliesTo(queue)) {
-            readPages(request, new PagedPull(queue, false));
+            // More memory is of no use while the messages that have been read cannot be delivered.
+            readPages(request, new PagedPull(queue, queue.groups().heldBackCount() == 0 && !queue.isPaused()));
         } else {
             end(request);
         }

@@ -14,6 +14,7 @@ import io.quorummq.core.message.QueueName;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -35,16 +36,22 @@ public class QueueKindsTest {
               <address name="prices"><anycast><queue name="prices" last-value-key="symbol"/></anycast></address>
               <address name="kept"><anycast><queue name="kept" non-destructive="true"/></anycast></address>
               <address name="live"><anycast><queue name="live" purge-on-no-consumers="true"/></anycast></address>
+              <address name="paged"><anycast><queue name="paged"/></anycast></address>
               <address name="alone"><anycast><queue name="alone" exclusive="true"/></anycast></address>
               <address name="red"><anycast><queue name="red"><filter string="colour='red'"/></queue></anycast></address>
             """;
+
+    /** Reading one message at a time keeps the next one on its page when a receive arrives. */
+    private static final String PAGING = "<address-setting match=\"paged\"><max-size-bytes>0</max-size-bytes>"
+            + "<page-size-bytes>10K</page-size-bytes><prefetch-page-messages>1</prefetch-page-messages>"
+            + "</address-setting></address-settings>";
 
     private TestEngine engine;
     private ProtocolTestClients clients;
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        engine = TestEngine.withBrokerXml(home, file -> file.replace("<addresses>", QUEUES));
+        engine = TestEngine.withBrokerXml(home, file -> file.replace("<addresses>", QUEUES).replace("</address-settings>", PAGING));
         clients = new ProtocolTestClients(engine);
     }
 
@@ -91,6 +98,19 @@ public class QueueKindsTest {
 
         assertThat(engine.take("late", 2)).containsExactly("b", "delayed");
         assertThat(engine.gate("late").getMessageCount()).isZero();
+    }
+
+    @Test
+    void receivesWithoutAWaitGetAWholePagedBacklog() {
+        var batch = Collections.nCopies(16, new NewMessage("x".repeat(500), Duration.ZERO));
+        for (var i = 0; i < 3; i++) {
+            TestEngine.now(engine.broker().send(engine.find("paged"), batch));
+        }
+        assertThat(engine.gate("paged").getPagingStore().isPaging()).isTrue();
+
+        for (var i = 0; i < 3 * batch.size(); i++) {
+            assertThat(engine.receiveFrom("paged", 1, Duration.ZERO)).as("receive %d", i).hasSize(1);
+        }
     }
 
     @Test

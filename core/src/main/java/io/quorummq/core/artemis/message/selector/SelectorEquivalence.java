@@ -33,7 +33,25 @@ public final class SelectorEquivalence {
 
     private static final Pattern CONVERTS_STRINGS = Pattern.compile("\\A(?:\\w++:)*?convert_string_expressions:");
 
+    /** Matches a test of the delivery mode and other literals to skip them, or the name of a mode as an ordinary value. */
+    private static final Pattern MODE_AS_VALUE = Pattern.compile(
+            "\\b(?:JMSDeliveryMode|AMQDurable)[\"\\s)]*+(?i:=|<>|(?:NOT\\s++)?(?:IN|LIKE))[\\s(]*+(?:'[^']*+'[\\s,]*+)++"
+                    + "|'[^']*+'[\\s)]*+(?:=|<>)[\\s(\"]*+(?:JMSDeliveryMode|AMQDurable)\\b"
+                    + "|('(?:NON_)?PERSISTENT)'|'[^']*+'");
+
     private SelectorEquivalence() {}
+
+    /**
+     * Works like {@link #areSame} for a request of the Artemis JMS client or over OpenWire, in which every
+     * {@code 'PERSISTENT'} has already become {@code 'DURABLE'}.
+     */
+    public static boolean matchesTranslated(@Nullable SimpleString stored, @Nullable SimpleString requested) {
+        return areSame(stored, requested)
+                || (stored != null
+                        && areSame(
+                                SimpleString.of(SelectorTranslator.convertToActiveMQFilterString(stored.toString())),
+                                requested));
+    }
 
     /** Returns whether the filters are the same. One that cannot be parsed equals only its own text. */
     public static boolean areSame(@Nullable SimpleString one, @Nullable SimpleString other) {
@@ -73,8 +91,11 @@ public final class SelectorEquivalence {
         if (selector.isBlank()) {
             return List.of();
         }
+        var withValuesKept = MODE_AS_VALUE
+                .matcher(SelectorRewriter.quoted(selector))
+                .replaceAll(token -> token.group(1) == null ? "$0" : "$1 (untranslated)'");
         var translated = SelectorTranslator.parse(
-                SelectorTranslator.convertToActiveMQFilterString(SelectorRewriter.quoted(selector)),
+                SelectorTranslator.convertToActiveMQFilterString(withValuesKept),
                 OpenWire.MESSAGE_ID,
                 FilterConstants.ACTIVEMQ_USERID.toString());
         // The parsed expression does not reveal the pattern of a LIKE, or where the elements of an IN list end.

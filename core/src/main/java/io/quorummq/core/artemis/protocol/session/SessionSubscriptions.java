@@ -242,8 +242,11 @@ public final class SessionSubscriptions {
             return false; // The query may be old, and Artemis accepts this text.
         }
         session.textLimits().checkFilter(lookup.found().getName(), filter, session.getRemotingConnection());
-        if (session.removePrefix(queue.getAddress()).equals(lookup.found().getAddress())
-                && SelectorEquivalence.areSame(lookup.found().getFilterString(), filter)) {
+        var stored = lookup.found().getFilterString();
+        var isSame = protocol() instanceof CoreRules || protocol() instanceof OpenWireRules
+                ? SelectorEquivalence.matchesTranslated(stored, filter)
+                : SelectorEquivalence.areSame(stored, filter);
+        if (isSame && session.removePrefix(queue.getAddress()).equals(lookup.found().getAddress())) {
             last = lookup;
             return true;
         }

@@ -20,6 +20,11 @@ final class SelectorEquivalenceTest {
             true  | größe > 1.5e3                      | no_hyphenated_props:"größe" > 1500.0
             true  | a OR b AND __AMQ_CID<>'app'        | (a or b) AND __AMQ_CID<>'app'
             true  | a OR b AND __AMQ_CID<>'app'        | (a OR b) AND (__AMQ_CID IS NULL OR __AMQ_CID <> '17')
+            true  | JMSDeliveryMode IN ('PERSISTENT')  | AMQDurable in ('DURABLE')
+            true  | 'PERSISTENT' = JMSDeliveryMode     | 'DURABLE'=AMQDurable
+            true  | a = 'PERSISTENT'                   | (a='PERSISTENT')
+            false | a = 'PERSISTENT'                   | a = 'DURABLE'
+            false | a IN ('x', 'NON_PERSISTENT')       | a IN ('x', 'NON_DURABLE')
             false | a = 1                              | A = 1
             false | a = 1                              | a = '1'
             false | a = 'x y'                          | a = 'x  y'

@@ -97,6 +97,8 @@ final class DurableSubscriptionTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             CORE | AMQP | app      | false | JMSPriority > 2                | JMSPriority > 2
             AMQP | CORE | app      | false | JMSDeliveryMode = 'PERSISTENT' | JMSDeliveryMode = 'PERSISTENT'
+            AMQP | CORE | app      | false | größe <> 'PERSISTENT'          | größe <> 'PERSISTENT'
+            AMQP | AMQP | app      | false | größe <> 'PERSISTENT'          | (größe <> 'PERSISTENT')
             CORE | CORE | app      | false | größe = 'L' OR a = 1           | ("größe"='L') or (a=1)
             AMQP | AMQP | app      | false | größe = 'L' OR a = 1           | ("größe"='L') or (a=1)
             CORE | AMQP | acme.app | true  | größe = 'L' OR JMSPriority = 9 | (größe = 'L' OR JMSPriority = 9)

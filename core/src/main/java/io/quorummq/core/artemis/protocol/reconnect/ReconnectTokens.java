@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The client sends nothing else that identifies its previous connection. It does keep the description of the queue that
  * it gets for a new consumer. If that says non-durable or auto-created, it sends the description back as a request to
  * create the queue, just before it restores the consumer. The token precedes the group-first key in that description.
+ * If the queue has another name than the client uses, that takes the place of the last-value key, so that restoring the
+ * consumer needs no response from the queue's shard.
  */
 public final class ReconnectTokens {
     private static final String PREFIX = "QMQ_RECONNECT_";
@@ -32,6 +34,8 @@ public final class ReconnectTokens {
     private final ServerSession session;
     private final FeatureLevel level;
     private volatile @Nullable SimpleString queueOfNewConsumer;
+    private volatile @Nullable SimpleString actualNameOfNewConsumer;
+    private volatile @Nullable SimpleString actualNameOfRestoredConsumer;
 
     public ReconnectTokens(ReconnectRegistry registry, ServerSession session, FeatureLevel level) {
         this.registry = registry;
@@ -53,8 +57,16 @@ public final class ReconnectTokens {
         };
     }
 
-    public void beforeCreateConsumer(SimpleString queue) {
-        queueOfNewConsumer = queue;
+    public void beforeCreateConsumer(SimpleString requested, SimpleString actual) {
+        queueOfNewConsumer = requested;
+        actualNameOfNewConsumer = actual.equals(requested) ? null : actual;
+    }
+
+    /** Returns the queue of the consumer that the client is restoring, if the client knows it by another name. */
+    public @Nullable SimpleString takeActualName() {
+        var name = actualNameOfRestoredConsumer;
+        actualNameOfRestoredConsumer = null;
+        return name;
     }
 
     /** Adds the token to the result of a query, if that is the response to a new consumer. */
@@ -80,8 +92,9 @@ public final class ReconnectTokens {
     }
 
     /** A queue that the client must not create is described as auto-created too, but without a name. */
-    private static QueueQueryResult describe(QueueQueryResult queue, String token) {
+    private QueueQueryResult describe(QueueQueryResult queue, String token) {
         var isRecreated = !queue.isDurable() || queue.isAutoCreated();
+        var actual = actualNameOfNewConsumer;
         var described = QueueConfiguration.of(isRecreated ? queue.getName() : NO_QUEUE)
                 .setAutoCreated(queue.isAutoCreated() || !isRecreated)
                 .setGroupFirstKey(withToken(token, queue.getGroupFirstKey()))
@@ -97,7 +110,7 @@ public final class ReconnectTokens {
                 .setGroupRebalancePauseDispatch(queue.isGroupRebalancePauseDispatch())
                 .setGroupBuckets(queue.getGroupBuckets())
                 .setLastValue(queue.isLastValue())
-                .setLastValueKey(queue.getLastValueKey())
+                .setLastValueKey(isRecreated || actual == null ? queue.getLastValueKey() : SimpleString.of(PREFIX + actual))
                 .setNonDestructive(queue.isNonDestructive())
                 .setConsumersBeforeDispatch(queue.getConsumersBeforeDispatch())
                 .setDelayBeforeDispatch(queue.getDelayBeforeDispatch())
@@ -125,6 +138,8 @@ public final class ReconnectTokens {
         var text = request.getGroupFirstKey().toString().substring(PREFIX.length());
         var key = text.substring(UUID_CHARACTERS);
         request.setGroupFirstKey(key.isEmpty() ? null : SimpleString.of(key));
+        var actual = Objects.toString(request.getLastValueKey(), "");
+        actualNameOfRestoredConsumer = actual.startsWith(PREFIX) ? SimpleString.of(actual.substring(PREFIX.length())) : null;
         var token = text.substring(0, UUID_CHARACTERS);
         if (token.equals(request.getName().toString())) {
             registry.replaceUnlessShared(connection, session.getUsername(), token);

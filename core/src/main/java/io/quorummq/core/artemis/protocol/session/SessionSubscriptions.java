@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorEquivalence;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -36,6 +37,9 @@ public final class SessionSubscriptions {
     /** A client ID and a subscription name, as the core and OpenWire protocols join them. Dots within them are escaped. */
     private static final Pattern WITH_CLIENT_ID =
             Pattern.compile("(?:[^\\\\.:]|\\\\.|:(?!:))++\\.(?:[^\\\\.:]|\\\\.|:(?!:))++");
+
+    /** The name of a shared subscription without a client ID, to which Artemis appends a suffix for AMQP. */
+    private static final Pattern WITHOUT_CLIENT_ID = Pattern.compile("(?:[^\\\\.:]|\\\\.|:(?!:))++");
 
     private static final Pattern ESCAPED = Pattern.compile("\\\\(.)");
 
@@ -80,6 +84,7 @@ public final class SessionSubscriptions {
     void onBindingQuery(SimpleString address) {
         finishDeletion(held);
         queriedTopic = address;
+        last = null;
     }
 
     /** Must not block, because it runs under the session's monitor and possibly on a network thread. */
@@ -104,10 +109,14 @@ public final class SessionSubscriptions {
 
     QueueQueryResult query(SimpleString name) throws Exception {
         var topic = queriedTopic;
+        var previous = last;
         queriedTopic = null;
         last = null;
         finishDeletion(held);
         var lookup = find(name, topic);
+        if (!lookup.found().isExists() && mayBeGlobal(name, topic, previous)) {
+            lookup = orElse(lookup, SimpleString.of(unescaped(name) + ":global"), topic);
+        }
         if (isSubscription(lookup.found()) && finishDeletionsOfOtherSessions(lookup)) {
             lookup = find(name, topic);
         }
@@ -117,36 +126,65 @@ public final class SessionSubscriptions {
         return request != null && found.isExists() ? withSpelling(found, request.filter()) : found;
     }
 
-    /** Queries the requested name last, because the session remembers whether all shards have answered that. */
     private Lookup find(SimpleString name, @Nullable SimpleString queried) throws Exception {
-        var otherName = otherNameOf(name).orElse(null);
-        var other = otherName == null ? null : requests.query(otherName);
-        var own = requests.query(name);
-        var request = expected;
-        var topic = request == null ? null : request.topic();
-        if (otherName != null
-                && other != null
-                && !own.isExists()
-                && isSubscription(other)
-                && other.isDurable()
-                && (topic == null || session.removePrefix(topic).equals(other.getAddress()))) {
-            return new Lookup(name, otherName, other, other.getAddress().equals(queried));
-        }
-        return new Lookup(name, name, own, queried != null && queried.equals(own.getAddress()));
+        var own = lookUp(name, name, queried);
+        return own.found().isExists() ? own : orElse(own, otherNameOf(name), queried);
     }
 
-    private Optional<SimpleString> otherNameOf(SimpleString name) {
-        var request = expected;
-        var other = name;
-        if (request != null && request.name().equals(name)) {
-            other = request.otherName();
-        } else if (protocol().escapesSubscriptionNames() && name.contains('\\') && hasClientId(name)) {
-            other = SimpleString.of(ESCAPED.matcher(name).replaceAll("$1"));
-        }
+    private Lookup lookUp(SimpleString requested, SimpleString actual, @Nullable SimpleString queried) throws Exception {
+        var found = requests.query(actual);
+        return new Lookup(requested, actual, found, queried != null && queried.equals(found.getAddress()));
+    }
+
+    /** Looks for a missing subscription under another name. */
+    private Lookup orElse(Lookup missing, SimpleString otherName, @Nullable SimpleString queried) throws Exception {
+        var name = missing.requested();
         var connection = session.getRemotingConnection();
-        return Optional.of(other)
-                .filter(any -> !any.equals(name) && !(connection instanceof DelegatedLogin))
-                .filter(any -> session.textLimits().allowsName(any, connection));
+        if (otherName.equals(name)
+                || connection instanceof DelegatedLogin
+                || !session.textLimits().allowsName(otherName, connection)) {
+            return missing;
+        }
+        var other = lookUp(name, otherName, queried);
+        var request = expected;
+        var topic = request == null ? null : request.topic();
+        if (isSubscription(other.found())
+                && other.found().isDurable()
+                && (topic == null || session.removePrefix(topic).equals(other.found().getAddress()))) {
+            return other;
+        }
+        // The session remembers whether all shards have answered its last query.
+        return session.remote().filter(RemoteNames::seesOtherShards).isPresent() ? lookUp(name, name, queried) : missing;
+    }
+
+    /** Returns the name itself if no other library spells it differently. */
+    private SimpleString otherNameOf(SimpleString name) {
+        var request = expected;
+        if (request != null && request.name().equals(name)) {
+            return request.otherName();
+        }
+        return protocol().escapesSubscriptionNames() && name.contains('\\') && hasClientId(name)
+                ? SimpleString.of(unescaped(name))
+                : name;
+    }
+
+    /**
+     * Returns whether the JMS client may mean a shared subscription without a client ID. Before it uses a queue, it queries
+     * the address of that name. A producer that only looks up its queue is not kept waiting for a shard again.
+     */
+    private boolean mayBeGlobal(SimpleString name, @Nullable SimpleString queried, @Nullable Lookup previous) {
+        var isWanted = queried != null
+                ? !queried.equals(session.removePrefix(name))
+                : (previous != null && previous.requested().equals(name))
+                        || session.remote().filter(RemoteNames::isLastQueryIncomplete).isEmpty();
+        return isWanted
+                && protocol() instanceof CoreRules
+                && WITHOUT_CLIENT_ID.matcher(name).matches()
+                && DeletionRules.isJmsSession(server, session);
+    }
+
+    private static String unescaped(SimpleString name) {
+        return ESCAPED.matcher(name).replaceAll("$1");
     }
 
     private static boolean hasClientId(SimpleString name) {
@@ -182,7 +220,7 @@ public final class SessionSubscriptions {
         if (lookup != null && lookup.requested().equals(name)) {
             return lookup.actual();
         }
-        return otherNameOf(name).isEmpty() ? name : find(name, null).actual();
+        return otherNameOf(name).equals(name) ? name : find(name, null).actual();
     }
 
     void delete(SimpleString name, boolean enforceSecurity) throws Exception {
@@ -238,6 +276,9 @@ public final class SessionSubscriptions {
             return false; // Another thread has just deleted it.
         }
         var filter = queue.getFilterString();
+        if (!wasHeld) {
+            queue.setName(lookup.actual()); // Another name would hide the subscription behind a new one.
+        }
         if (!wasHeld && Objects.equals(lookup.found().getFilterString(), filter)) {
             return false; // The query may be old, and Artemis accepts this text.
         }
@@ -250,8 +291,8 @@ public final class SessionSubscriptions {
             last = lookup;
             return true;
         }
-        last = null;
         if (wasHeld) {
+            last = null;
             // An invalid selector replaces nothing.
             SelectorDepthLimit.check(filter);
             var unused = FilterImpl.createFilter(SelectorRewriter.stored(filter));

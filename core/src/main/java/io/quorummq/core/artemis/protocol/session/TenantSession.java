@@ -342,7 +342,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             boolean enforceSecurity)
             throws Exception {
         admission.limits().texts().checkSelector(filter, remotingConnection);
-        var name = subscriptions.actualName(requested);
+        var returned = reconnectTokens.takeActualName();
+        var name = returned == null ? subscriptions.actualName(requested) : returned;
         if (browseOnly) {
             protocol.beforeCreateBrowser();
         }
@@ -355,7 +356,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
                 shardRules.requireLocalQueue(queue.name());
             }
             usage.addConsumer(id);
-            reconnectTokens.beforeCreateConsumer(name);
+            reconnectTokens.beforeCreateConsumer(requested, name);
             if (skipsPermissions || !enforceSecurity) {
                 uncheckedConsumers.add(id);
             }

@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,7 +139,7 @@ final class DurableSubscriptionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CORE, AMQP, app", "AMQP, CORE, acme.app", "AMQP, AMQP, app", "AMQP, AMQP,", "CORE, AMQP,"})
+    @CsvSource({"CORE, AMQP, app", "AMQP, CORE, acme.app", "AMQP, AMQP, app", "AMQP, AMQP,", "CORE, AMQP,", "AMQP, CORE,"})
     void sharedSubscriptionIsJoinedAndEnded(Protocol first, Protocol second, @Nullable String clientId)
             throws Exception {
         try (var connection = connect(first, clientId)) {
@@ -195,22 +197,29 @@ final class DurableSubscriptionTest {
         }
     }
 
-    @Test
-    void coreClientFindsASubscriptionOfQpidJmsAgainAfterAReconnect() throws Exception {
-        subscribeWithBacklog(Protocol.AMQP, "acme.app", SELECTOR, false);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void coreClientFindsASubscriptionOfQpidJmsAgainAfterAReconnect(boolean isGlobal) throws Exception {
+        try (var connection = connect(Protocol.AMQP, isGlobal ? null : "acme.app")) {
+            var session = connection.createSession();
+            session.createSharedDurableConsumer(session.createTopic(topic), name, SELECTOR);
+        }
         var entry = shards.shard(0);
         var url = "tcp://127.0.0.1:" + entry.port() + "?reconnectAttempts=-1&retryInterval=50";
 
         try (var factory = new ActiveMQConnectionFactory(url);
                 var connection =
                         factory.createConnection(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
-            connection.setClientID("acme.app-" + name);
-            var consumer = subscribe(connection.createSession(), SELECTOR, false);
-            var lost = entry.server().getRemotingService().getConnections().stream()
-                    .filter(any -> ("acme.app-" + name).equals(any.getClientID()))
-                    .toList();
-            lost.forEach(any -> any.getTransportConnection().forceClose());
-            await().atMost(PATIENCE).until(() -> lost.stream().allMatch(any -> any.isDestroyed()));
+            if (!isGlobal) {
+                connection.setClientID("acme.app-" + name);
+            }
+            var session = connection.createSession();
+            var consumer = session.createSharedDurableConsumer(session.createTopic(topic), name, SELECTOR);
+            var id = ((ClientSessionInternal) ((ActiveMQSession) session).getCoreSession()).getName();
+            var lost = entry.server().getSessionByID(id).getRemotingConnection();
+            lost.getTransportConnection().forceClose();
+            await().atMost(PATIENCE).until(lost::isDestroyed);
+            publish();
             connection.start();
 
             assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();

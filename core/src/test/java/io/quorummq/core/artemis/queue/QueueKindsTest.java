@@ -51,7 +51,8 @@ public class QueueKindsTest {
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        engine = TestEngine.withBrokerXml(home, file -> file.replace("<addresses>", QUEUES).replace("</address-settings>", PAGING));
+        engine = TestEngine.withBrokerXml(
+                home, file -> file.replace("<addresses>", QUEUES).replace("</address-settings>", PAGING));
         clients = new ProtocolTestClients(engine);
     }
 
@@ -109,7 +110,9 @@ public class QueueKindsTest {
         assertThat(engine.gate("paged").getPagingStore().isPaging()).isTrue();
 
         for (var i = 0; i < 3 * batch.size(); i++) {
-            assertThat(engine.receiveFrom("paged", 1, Duration.ZERO)).as("receive %d", i).hasSize(1);
+            assertThat(engine.receiveFrom("paged", 1, Duration.ZERO))
+                    .as("receive %d", i)
+                    .hasSize(1);
         }
     }
 

@@ -3,9 +3,12 @@ package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * and not the protocol's. The methods block until the owners have responded, because Artemis calls them synchronously.
  */
 public final class RemoteNames {
+    /** How long a client waits for a response that it can do without. */
+    private static final Duration HINT_WAIT_MAX = Duration.ofSeconds(5);
+
     private final RemoteContext context;
     private final RemoteClient client;
     private final QueueLocator queues;
@@ -131,6 +137,19 @@ public final class RemoteNames {
         return found.stream().anyMatch(List::isEmpty)
                 ? Optional.empty()
                 : Optional.of(RemoteAddress.parse(found.get(0).get(0)).named(address));
+    }
+
+    /** Returns whether the owner reports a {@linkplain #isRemote remote} address as only a topic. */
+    public boolean isKnownAsTopic(SimpleString address) throws Exception {
+        var owner = queues.shardsOf(address).get(0);
+        var found = client.block(client.requestUnlessStalled(owner, Frame.Operation.QUERY_ADDRESS, address.toString())
+                .exceptionally(unavailable -> List.of())
+                .completeOnTimeout(List.of(), HINT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS));
+        return !found.isEmpty()
+                && RemoteAddress.parse(found.get(0))
+                        .named(address)
+                        .getRoutingTypes()
+                        .equals(Set.of(RoutingType.MULTICAST));
     }
 
     public AddressQueryResult queryAddress(SimpleString name) throws Exception {

@@ -31,8 +31,7 @@ final class DefaultOutcome {
      */
     static List<Delivery> applyToUnsettled(Sender link) {
         var settled = new ArrayList<Delivery>();
-        if (link.getRemoteSource() instanceof Source source
-                && source.getDefaultOutcome() instanceof Rejected outcome) {
+        if (link.getRemoteSource() instanceof Source source && source.getDefaultOutcome() instanceof Rejected outcome) {
             for (var delivery = link.head(); delivery != null; delivery = delivery.next()) {
                 var isSent = !delivery.isBuffered() && !delivery.equals(link.current());
                 if (isSent && lacksOutcome(delivery)) {

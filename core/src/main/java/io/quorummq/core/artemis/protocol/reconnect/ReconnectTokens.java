@@ -110,7 +110,8 @@ public final class ReconnectTokens {
                 .setGroupRebalancePauseDispatch(queue.isGroupRebalancePauseDispatch())
                 .setGroupBuckets(queue.getGroupBuckets())
                 .setLastValue(queue.isLastValue())
-                .setLastValueKey(isRecreated || actual == null ? queue.getLastValueKey() : SimpleString.of(PREFIX + actual))
+                .setLastValueKey(
+                        isRecreated || actual == null ? queue.getLastValueKey() : SimpleString.of(PREFIX + actual))
                 .setNonDestructive(queue.isNonDestructive())
                 .setConsumersBeforeDispatch(queue.getConsumersBeforeDispatch())
                 .setDelayBeforeDispatch(queue.getDelayBeforeDispatch())
@@ -139,7 +140,8 @@ public final class ReconnectTokens {
         var key = text.substring(UUID_CHARACTERS);
         request.setGroupFirstKey(key.isEmpty() ? null : SimpleString.of(key));
         var actual = Objects.toString(request.getLastValueKey(), "");
-        actualNameOfRestoredConsumer = actual.startsWith(PREFIX) ? SimpleString.of(actual.substring(PREFIX.length())) : null;
+        actualNameOfRestoredConsumer =
+                actual.startsWith(PREFIX) ? SimpleString.of(actual.substring(PREFIX.length())) : null;
         var token = text.substring(0, UUID_CHARACTERS);
         if (token.equals(request.getName().toString())) {
             registry.replaceUnlessShared(connection, session.getUsername(), token);

@@ -87,7 +87,7 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         return true;
     }
 
-    /** The JMS client sends the same requests if its application calls {@code createTopic} and then unsubscribes. */
+    /** Unless {@link TopicQueries} can tell, the application may also have called {@code createTopic} and unsubscribed. */
     @Override
     public boolean mayBeSubscribing(boolean followsTopicQuery) {
         return followsTopicQuery && DeletionRules.isJmsSession(server, session);

@@ -8,8 +8,6 @@ import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
-import io.quorummq.core.thread.BackgroundTasks;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -29,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Artemis and its JMS client compare the text of the stored filter with their own. If it differs, they delete the queue
  * and create it again, and only that last request has the new text. Such a deletion is therefore held until the session's
- * next request, and dropped if that creates the same subscription.
+ * next request, and dropped if that creates the same subscription. {@link TopicQueries} tells it from one that unsubscribes.
  */
 public final class SessionSubscriptions {
     private static final Logger LOG = LoggerFactory.getLogger(SessionSubscriptions.class);
@@ -43,17 +41,12 @@ public final class SessionSubscriptions {
 
     private static final Pattern ESCAPED = Pattern.compile("\\\\(.)");
 
-    /** Ends the wait for a next request. The connection of a client that is stalled for so long has failed by then. */
-    private static final Duration HOLD_MAX = Duration.ofSeconds(90);
-
     private final ActiveMQServer server;
     private final TenantSession session;
     private final SessionQueueRequests requests;
+    private final TopicQueries topics;
 
     private volatile @Nullable SubscriptionRequest expected;
-
-    /** The address whose bindings the client has queried in its previous request. */
-    private volatile @Nullable SimpleString queriedTopic;
 
     /** The subscription that the client has found with its last query. */
     private volatile @Nullable Lookup last;
@@ -68,6 +61,11 @@ public final class SessionSubscriptions {
         this.server = server;
         this.session = session;
         this.requests = requests;
+        this.topics = new TopicQueries(server, session);
+    }
+
+    TopicQueries topics() {
+        return topics;
     }
 
     /** Runs work that looks up, creates or deletes the given subscription through the session. */
@@ -83,18 +81,16 @@ public final class SessionSubscriptions {
 
     void onBindingQuery(SimpleString address) {
         finishDeletion(held);
-        queriedTopic = address;
+        topics.begin(address);
         last = null;
     }
 
     /** Must not block, because it runs under the session's monitor and possibly on a network thread. */
     void onSend() {
-        if (queriedTopic != null) {
-            queriedTopic = null;
-        }
+        topics.end();
         var subscription = held;
         if (subscription != null) {
-            finishInBackground(subscription);
+            session.getSessionExecutor().execute(() -> finishDeletion(subscription));
         }
     }
 
@@ -108,13 +104,13 @@ public final class SessionSubscriptions {
     }
 
     QueueQueryResult query(SimpleString name) throws Exception {
-        var topic = queriedTopic;
+        var before = topics.end();
+        var topic = before == null || before.awaitsCreation() ? null : before.address();
         var previous = last;
-        queriedTopic = null;
         last = null;
         finishDeletion(held);
         var lookup = find(name, topic);
-        if (!lookup.found().isExists() && mayBeGlobal(name, topic, previous)) {
+        if (!lookup.found().isExists() && mayBeGlobal(name, before == null ? null : before.address(), previous)) {
             lookup = orElse(lookup, SimpleString.of(unescaped(name) + ":global"), topic);
         }
         if (isSubscription(lookup.found()) && finishDeletionsOfOtherSessions(lookup)) {
@@ -131,7 +127,8 @@ public final class SessionSubscriptions {
         return own.found().isExists() ? own : orElse(own, otherNameOf(name), queried);
     }
 
-    private Lookup lookUp(SimpleString requested, SimpleString actual, @Nullable SimpleString queried) throws Exception {
+    private Lookup lookUp(SimpleString requested, SimpleString actual, @Nullable SimpleString queried)
+            throws Exception {
         var found = requests.query(actual);
         return new Lookup(requested, actual, found, queried != null && queried.equals(found.getAddress()));
     }
@@ -150,11 +147,14 @@ public final class SessionSubscriptions {
         var topic = request == null ? null : request.topic();
         if (isSubscription(other.found())
                 && other.found().isDurable()
-                && (topic == null || session.removePrefix(topic).equals(other.found().getAddress()))) {
+                && (topic == null
+                        || session.removePrefix(topic).equals(other.found().getAddress()))) {
             return other;
         }
         // The session remembers whether all shards have answered its last query.
-        return session.remote().filter(RemoteNames::seesOtherShards).isPresent() ? lookUp(name, name, queried) : missing;
+        return session.remote().filter(RemoteNames::seesOtherShards).isPresent()
+                ? lookUp(name, name, queried)
+                : missing;
     }
 
     /** Returns the name itself if no other library spells it differently. */
@@ -176,7 +176,9 @@ public final class SessionSubscriptions {
         var isWanted = queried != null
                 ? !queried.equals(session.removePrefix(name))
                 : (previous != null && previous.requested().equals(name))
-                        || session.remote().filter(RemoteNames::isLastQueryIncomplete).isEmpty();
+                        || session.remote()
+                                .filter(RemoteNames::isLastQueryIncomplete)
+                                .isEmpty();
         return isWanted
                 && protocol() instanceof CoreRules
                 && WITHOUT_CLIENT_ID.matcher(name).matches()
@@ -255,7 +257,6 @@ public final class SessionSubscriptions {
         synchronized (this) {
             held = subscription;
         }
-        BackgroundTasks.after(server.getScheduledPool(), HOLD_MAX, () -> finishInBackground(subscription));
     }
 
     /**
@@ -264,7 +265,7 @@ public final class SessionSubscriptions {
      * @return true if the request only resumes a subscription, so that nothing is to be created
      */
     boolean resumes(QueueConfiguration queue, boolean isShared) throws Exception {
-        queriedTopic = null;
+        topics.end();
         var lookup = isShared && held == null ? last : held;
         if (lookup == null || !lookup.requested().equals(queue.getName())) {
             finishDeletion(held);
@@ -284,10 +285,12 @@ public final class SessionSubscriptions {
         }
         session.textLimits().checkFilter(lookup.found().getName(), filter, session.getRemotingConnection());
         var stored = lookup.found().getFilterString();
-        var isSame = protocol() instanceof CoreRules || protocol() instanceof OpenWireRules
+        var isSame = (protocol() instanceof CoreRules || protocol() instanceof OpenWireRules)
                 ? SelectorEquivalence.matchesTranslated(stored, filter)
                 : SelectorEquivalence.areSame(stored, filter);
-        if (isSame && session.removePrefix(queue.getAddress()).equals(lookup.found().getAddress())) {
+        if (isSame
+                && session.removePrefix(queue.getAddress())
+                        .equals(lookup.found().getAddress())) {
             last = lookup;
             return true;
         }
@@ -320,12 +323,6 @@ public final class SessionSubscriptions {
             }
         }
         return isDeleted;
-    }
-
-    private void finishInBackground(Lookup subscription) {
-        if (subscription.equals(held)) {
-            session.getSessionExecutor().execute(() -> finishDeletion(subscription));
-        }
     }
 
     /** Deletes the subscription if that is still held, or waits for the thread that does. */

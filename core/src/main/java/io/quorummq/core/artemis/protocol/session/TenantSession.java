@@ -214,10 +214,12 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     public BindingQueryResult executeBindingQuery(SimpleString address) throws Exception {
         queueRules.checkName(address);
         var substitute = protocol.substituteBindings(removePrefix(address));
-        if (substitute.isPresent()) {
-            return substitute.get();
+        if (substitute.isEmpty() && !isVisible(address)) {
+            return names.queryHiddenBindings(address);
         }
-        return isVisible(address) ? super.executeBindingQuery(address) : names.queryHiddenBindings(address);
+        return subscriptions
+                .topics()
+                .respond(substitute.isEmpty() ? super.executeBindingQuery(address) : substitute.get());
     }
 
     @Override
@@ -241,6 +243,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public AddressInfo createAddress(AddressInfo address, boolean autoCreated) throws Exception {
+        if (autoCreated && subscriptions.topics().takesCreation(address.getName())) {
+            return address;
+        }
         var resolved = names.resolveAddress(address.getName());
         var bare = resolved.name();
         if (resolved instanceof Remote remote) {
@@ -446,6 +451,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
 
     @Override
     public void addProducer(String name, String protocol, String address) {
+        subscriptions.topics().end();
         usage.addProducer(name);
         super.addProducer(name, protocol, address);
     }

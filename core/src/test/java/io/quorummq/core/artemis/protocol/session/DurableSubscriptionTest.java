@@ -14,7 +14,9 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -23,7 +25,6 @@ import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,7 +140,14 @@ final class DurableSubscriptionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CORE, AMQP, app", "AMQP, CORE, acme.app", "AMQP, AMQP, app", "AMQP, AMQP,", "CORE, AMQP,", "AMQP, CORE,"})
+    @CsvSource({
+        "CORE, AMQP, app",
+        "AMQP, CORE, acme.app",
+        "AMQP, AMQP, app",
+        "AMQP, AMQP,",
+        "CORE, AMQP,",
+        "AMQP, CORE,"
+    })
     void sharedSubscriptionIsJoinedAndEnded(Protocol first, Protocol second, @Nullable String clientId)
             throws Exception {
         try (var connection = connect(first, clientId)) {
@@ -164,6 +172,23 @@ final class DurableSubscriptionTest {
         await().atMost(PATIENCE).until(() -> subscriptions().isEmpty());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void subscriptionIsGoneWhenUnsubscribeReturns(boolean createsProducer) throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+
+        try (var connection = connect(Protocol.CORE, "app")) {
+            var session = connection.createSession();
+            var news = session.createTopic(topic);
+            if (createsProducer) {
+                session.createProducer(news);
+            }
+            session.unsubscribe(name);
+
+            assertThat(subscriptions()).isEmpty();
+        }
+    }
+
     /** What a core client does after it has unsubscribed with the same requests that begin a change of the selector. */
     enum Afterward {
         CLOSES,
@@ -174,9 +199,10 @@ final class DurableSubscriptionTest {
 
     @ParameterizedTest
     @EnumSource
-    void coreClientUnsubscribesRightAfterItHasLookedUpTheTopic(Afterward afterward) throws Exception {
+    void coreClientUnsubscribesRightAfterItHasLookedUpATopicThatIsAlsoAQueue(Afterward afterward) throws Exception {
         subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
         var original = subscriptions().get(0).getID();
+        owner.server().updateAddressInfo(SimpleString.of(topic), EnumSet.allOf(RoutingType.class));
 
         try (var connection = connect(Protocol.CORE, "app")) {
             var session = connection.createSession();

@@ -61,6 +61,17 @@ final class AmqpLink implements Link {
     }
 
     @Override
+    public Map<String, Object> shown() throws Exception {
+        var message = Proton.message();
+        message.decode(received, 0, received.length);
+        var shown = new HashMap<>(message.getApplicationProperties().getValue());
+        if (message.getMessageAnnotations() != null) {
+            message.getMessageAnnotations().getValue().forEach((name, value) -> shown.put(name.toString(), value));
+        }
+        return shown;
+    }
+
+    @Override
     public void forward(String queue) throws Exception {
         send(queue, received);
     }

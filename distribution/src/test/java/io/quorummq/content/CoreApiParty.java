@@ -3,7 +3,9 @@ package io.quorummq.content;
 
 import io.quorummq.config.Port;
 import io.quorummq.queues.TestNode;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -64,6 +66,11 @@ final class CoreApiParty implements Link {
                 .setDurable(false)
                 .setTemporary(true));
         return queue;
+    }
+
+    @Override
+    public Map<String, Object> shown() throws Exception {
+        return new HashMap<>(received.toPropertyMap());
     }
 
     @Override

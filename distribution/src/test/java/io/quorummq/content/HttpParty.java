@@ -52,7 +52,9 @@ final class HttpParty implements Link {
         var content = specimen.content();
         var properties = content.properties();
         var request = new HashMap<String, Object>();
-        request.compute("deduplicationId", (key, none) -> properties.remove(RoundTrips.DUPLICATE_ID));
+        if (properties.get(RoundTrips.DUPLICATE_ID) instanceof String id && id.startsWith(Journey.OWN_ID)) {
+            request.put("deduplicationId", properties.remove(RoundTrips.DUPLICATE_ID));
+        }
         if (specimen.delayMillis() > 0) {
             request.put("delaySeconds", 1);
         }
@@ -65,6 +67,14 @@ final class HttpParty implements Link {
             message.put("ttlSeconds", millis / 1000);
         }
         send(name, message, request);
+    }
+
+    @Override
+    public Map<String, Object> shown() throws Exception {
+        var shown = new HashMap<>(received);
+        shown.keySet().removeAll(List.of("body", "msgBody", "properties", "propertyTypes"));
+        ((Map<?, ?>) received.get("properties")).forEach((name, value) -> shown.put((String) name, value));
+        return shown;
     }
 
     @Override

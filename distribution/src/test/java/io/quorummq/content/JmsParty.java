@@ -15,7 +15,9 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Receives with one JMS library, and sends with the same or another one. */
@@ -45,7 +47,11 @@ final class JmsParty implements Link {
         var content = specimen.content();
         var message = sending.createTextMessage(UTF_8.decode(((ByteBuffer) content.body()).duplicate()) + "");
         for (var property : content.properties().entrySet()) {
-            message.setObjectProperty(property.getKey(), property.getValue());
+            try {
+                message.setObjectProperty(property.getKey(), property.getValue());
+            } catch (JMSException | RuntimeException invalid) {
+                // Like a framework, it leaves out what the library does not take.
+            }
         }
         if (content.text("group-id") != null) {
             message.setStringProperty("JMSXGroupID", content.text("group-id"));
@@ -83,6 +89,16 @@ final class JmsParty implements Link {
             bytes.reset();
         }
         return List.of(content);
+    }
+
+    @Override
+    public Map<String, Object> shown() throws Exception {
+        var shown = new HashMap<String, Object>();
+        for (var names = received.getPropertyNames(); names.hasMoreElements(); ) {
+            var name = (String) names.nextElement();
+            shown.put(name, received.getObjectProperty(name));
+        }
+        return shown;
     }
 
     @Override

@@ -22,6 +22,9 @@ record Journey(Party forwarder, History history, List<Party> origins) {
 
     static final String GROUP = "group";
 
+    /** The beginning of the duplicate ids that producers set. */
+    static final String OWN_ID = "own";
+
     private static final int LARGE_BYTES = 120_000;
     private static final int HOUR_MILLIS = 3_600_000;
 
@@ -39,11 +42,36 @@ record Journey(Party forwarder, History history, List<Party> origins) {
         switch (history) {
             case EXPIRY, DEAD_LETTER, LARGE_DEAD_LETTER -> content.put(Content.TTL, HOUR_MILLIS);
             case GROUP -> content.put("group-id", GROUP);
-            case DUPLICATE_ID -> content.put(Content.PROPERTY + RoundTrips.DUPLICATE_ID, "id" + number(origin));
+            case DUPLICATE_ID -> content.put(Content.PROPERTY + RoundTrips.DUPLICATE_ID, OWN_ID + number(origin));
             default -> {}
         }
         var delay = history == History.DELAY ? 100 : 0;
         return new Specimen(Wire.AMQP, content, ByteBuffer.wrap(amqp(content, delay)), false, false, delay);
+    }
+
+    /** Returns a new message with all that a forwarder was shown, as an integration framework copies it by name. */
+    Specimen copy(Map<String, Object> shown, Party sender, int number) {
+        var content = new Content();
+        shown.forEach((name, value) -> {
+            // The copies of a message would be duplicates of each other.
+            var isOwnId = String.valueOf(value).startsWith(OWN_ID);
+            if (name.endsWith("." + Content.NUMBER)) {
+                content.put(Content.PROPERTY + name, "#" + number); // The user property of an MQTT producer.
+            } else if (value != null && !isOwnId) {
+                // MQTT allows no tabs or line breaks, which the history of a dead letter has.
+                var isPlain = value instanceof Boolean
+                        || value instanceof Long
+                        || value instanceof Integer
+                        || value instanceof Byte;
+                content.put(
+                        Content.PROPERTY + name,
+                        isPlain && sender != Party.MQTT
+                                ? value
+                                : value.toString().replaceAll("\\s", " "));
+            }
+        });
+        content.parts().putAll(RoundTrips.numbered(number, "x", 4).parts());
+        return new Specimen(Wire.AMQP, content, ByteBuffer.wrap(amqp(content, 0)), false, false, 0);
     }
 
     private static byte[] amqp(Content content, long delay) {

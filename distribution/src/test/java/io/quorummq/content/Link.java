@@ -4,6 +4,7 @@ package io.quorummq.content;
 import io.quorummq.model.Client.RejectedException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** A client connection that sends, and receives from one queue. */
 @SuppressWarnings("try") // Each client library has its own exceptions.
@@ -19,4 +20,9 @@ interface Link extends AutoCloseable {
 
     /** Sends the message that was received last, with all that the broker and the client library have added to it. */
     void forward(String queue) throws Exception;
+
+    /** Returns all properties, headers and annotations that the library shows of the message that was received last. */
+    default Map<String, Object> shown() throws Exception {
+        throw new UnsupportedOperationException();
+    }
 }

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -56,6 +57,13 @@ final class MqttLink implements Link {
             fields.setMessageExpiryInterval(millis / 1000L);
         }
         publish(queue, ((ByteBuffer) content.body()).array(), fields);
+    }
+
+    @Override
+    public Map<String, Object> shown() throws Exception {
+        var shown = new HashMap<String, Object>();
+        received.getProperties().getUserProperties().forEach(pair -> shown.put(pair.getKey(), pair.getValue()));
+        return shown;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorummq.openwire.ClassicClient;
 import io.quorummq.queues.TestNode;
 import jakarta.jms.ConnectionFactory;
 import java.util.List;
+import java.util.Map;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
@@ -38,9 +39,20 @@ enum Party {
         return this == REST || this == CMQ;
     }
 
-    /** Returns whether a forwarded message has the id field of the received one, so that the forwarder has chosen it. */
+    /** Returns whether a forwarded message has the id field of the received one, so that only a substitute must change. */
     boolean repeatsId() {
         return this == AMQP || this == AMQP_WITHOUT_TARGET || this == CORE_API;
+    }
+
+    /** Returns whether it sees a substitute for the id of a producer's message. */
+    boolean seesSubstituteId(Party origin) {
+        return origin == CLASSIC
+                || (this == CORE_API && List.of(QPID, AMQP, REST, CMQ).contains(origin));
+    }
+
+    /** Returns whether it is the first party of its client library, and so the one whose view of a message is copied. */
+    boolean isCopied() {
+        return ordinal() <= CORE_API.ordinal();
     }
 
     /** Returns whether it forwards the expiry. JMS and HTTP senders state a time to live with each send. */
@@ -100,6 +112,11 @@ enum Party {
             } else {
                 link.forward(destination(name));
             }
+        }
+
+        @Override
+        public Map<String, Object> shown() throws Exception {
+            return link.shown();
         }
 
         private String destination(String name) {

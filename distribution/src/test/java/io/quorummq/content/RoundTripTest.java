@@ -36,7 +36,9 @@ final class RoundTripTest {
             }
             Collections.rotate(origins, 1);
         }
-        check(journeys);
+        journeys.removeIf(journey -> journey.forwarder() == Party.CORE_API && journey.history() == History.TOPIC);
+        journeys.add(new Journey(Party.CORE_API, History.TOPIC, List.of(Party.CLASSIC, Party.QPID)));
+        check(journeys, 2);
     }
 
     @Test
@@ -49,14 +51,14 @@ final class RoundTripTest {
                 journeys.add(new Journey(forwarder, history, Party.PROTOCOLS));
             }
         }
-        check(journeys);
+        check(journeys, Party.PROTOCOLS.size());
     }
 
-    private void check(List<Journey> journeys) throws Exception {
+    private void check(List<Journey> journeys, int copiers) throws Exception {
         try (var node = new TestNode(directory, xml -> configure(xml, journeys))) {
             node.command("shard split --spread --yes --tenant=default --prefix=" + Journey.FAR);
 
-            assertThat(new RoundTrips(node).run(journeys)).isEmpty();
+            assertThat(new RoundTrips(node, copiers).run(journeys)).isEmpty();
         }
     }
 

@@ -41,6 +41,7 @@ final class RoundTrips {
 
     private static final int READY = 9_000_001;
     private static final int END = 9_000_002;
+    private static final int COPY_STEP = 10_000_000;
     private static final int THREADS = 12;
     private static final String TOPIC = "near-topic";
     private static final String FAR_TOPIC = Journey.FAR + "-topic";
@@ -53,7 +54,12 @@ final class RoundTrips {
     private final List<Observer> observers = new ArrayList<>();
     private final Map<Integer, List<String>> confirmed = new ConcurrentHashMap<>();
 
-    RoundTrips(TestNode node) {
+    private final Map<Integer, Copy> copies = new ConcurrentHashMap<>();
+    private final int copiers;
+
+    /** Each message is also copied to a new one, by the given number of protocols. */
+    RoundTrips(TestNode node, int copiers) {
+        this.copiers = copiers;
         this.node = node;
         rest = HttpParty.restOf(node);
     }
@@ -78,6 +84,7 @@ final class RoundTrips {
             inParallel(links.toList(), THREADS, Link::close);
         }
         journeys.forEach(journey -> journey.origins().forEach(origin -> check(journey, origin)));
+        copies.forEach(this::checkCopy);
         return failures.list(2);
     }
 
@@ -137,6 +144,41 @@ final class RoundTrips {
             forwarder.forward(target);
             targets.add(target);
         }
+        for (var i = 0; i < copiers && journey.forwarder().isCopied(); i++) {
+            var turn = origin.ordinal() + journey.forwarder().ordinal() + i;
+            var sender = Party.PROTOCOLS.get(turn % Party.PROTOCOLS.size());
+            var number = journey.number(origin) + (i + 1) * COPY_STEP;
+            var target = (i + journey.history().ordinal()) % 2 == 0 ? queueOf(origin) : TOPIC;
+            var place = "%s>%s+%s@%s/%s".formatted(origin, journey.forwarder(), sender, target, journey.history());
+            try {
+                send(sender, target, journey.copy(forwarder.shown(), sender, number));
+                copies.put(number, new Copy(target, place));
+            } catch (Exception e) {
+                failures.add("copy rejected", place, e.toString());
+            }
+        }
+        if (journey.forwarder() == Party.CORE_API && journey.history() == History.TOPIC) {
+            for (var name : List.of("near-new-", Journey.FAR + "-new-")) {
+                forwarder.forward(name + origin);
+                await().pollInSameThread()
+                        .pollDelay(Duration.ZERO)
+                        .ignoreExceptions()
+                        .atMost(Link.PATIENCE)
+                        .until(() -> rest.count("/queues/" + name + origin) == 1);
+            }
+        }
+    }
+
+    private void checkCopy(int number, Copy copy) {
+        for (var observer : observers) {
+            var arrived = observer.arrivals().getOrDefault(number, List.of());
+            if (arrived.size() != (observer.target().equals(copy.target()) ? 1 : 0)) {
+                failures.add(
+                        "copy lost or misrouted",
+                        copy.place(),
+                        arrived.size() + " at " + observer.party() + "@" + observer.target());
+            }
+        }
     }
 
     private void awaitSubscription(Link link, String topic) throws Exception {
@@ -171,7 +213,9 @@ final class RoundTrips {
                     .map(arrival -> arrival.text(ID))
                     .filter(id -> id != null && !id.isEmpty())
                     .toList();
-            if (!journey.forwarder().repeatsId() && ids.stream().distinct().count() < ids.size()) {
+            var mayRepeat =
+                    journey.forwarder().repeatsId() && !journey.forwarder().seesSubstituteId(origin);
+            if (!mayRepeat && ids.stream().distinct().count() < ids.size()) {
                 failures.add("same id", place, ids.toString());
             }
             arrived.forEach(arrival -> checkContent(journey, origin, observer.party(), arrival, place));
@@ -242,6 +286,8 @@ final class RoundTrips {
             executor.shutdownNow();
         }
     }
+
+    private record Copy(String target, String place) {}
 
     private interface Task<T> {
         void run(T item) throws Exception;

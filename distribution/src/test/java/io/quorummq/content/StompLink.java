@@ -83,6 +83,11 @@ final class StompLink implements Link {
     }
 
     @Override
+    public Map<String, Object> shown() throws Exception {
+        return new HashMap<>(received.headers());
+    }
+
+    @Override
     public void forward(String queue) throws Exception {
         var headers = new HashMap<String, Object>(received.headers());
         headers.putAll(Map.of(

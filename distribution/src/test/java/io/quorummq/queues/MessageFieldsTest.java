@@ -476,9 +476,9 @@ final class MessageFieldsTest extends SharedNodeTestBase {
             properties={"a":1,"a":2}                          | 10110 | only once
             properties={"":1}                                 | 10350 | 1 to 255 bytes
             properties={"a\\nb":1}                            | 10350 | line breaks
-            properties={"_AMQ_SCHED_DELIVERY":1}              | 10350 | reserved
-            properties={"__AMQ_CID_QMQ_ENQUEUED":1}           | 10350 | reserved
-            properties={"JMSXGroupID":"a"}                    | 10350 | reserved
+            properties={"_AMQ_SCHED_DELIVERY":9000000000000}  | 10350 | reserved
+            properties={"_AMQ_DUPL_ID":"a"}                   | 10350 | reserved
+            properties={"JMSPriority":"a"}                    | 10350 | reserved
             properties={"CMQ_TAGS":"a"}                       | 10350 | reserved
             properties={"a":9223372036854775808}              | 10360 | a long
             properties={"a":1e999}                            | 10360 | range of a double

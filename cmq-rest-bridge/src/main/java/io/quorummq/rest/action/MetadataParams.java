@@ -101,7 +101,7 @@ public final class MetadataParams {
                 .priority((int) params.within(key("priority"), 0, MessageMetadata.PRIORITY_MAX)
                         .orElse(MessageMetadata.PRIORITY_DEFAULT))
                 .timeToLive(life == 0 ? null : Duration.ofSeconds(life))
-                .groupId(line("groupId"))
+                .groupId(takeGroup(properties))
                 .contentType(matching(
                         "contentType", text("contentType"), CONTENT_TYPE, "up to 255 printable ASCII characters"))
                 .traceparent(matching(
@@ -125,6 +125,18 @@ public final class MetadataParams {
         return new MessageContent(body, isBase64(body), metadata);
     }
 
+    /** Returns the group from its parameter, or else from a property that was copied from another protocol. */
+    private @Nullable String takeGroup(Map<String, PropertyValue> properties) {
+        var group = line("groupId");
+        for (var name : PropertyParams.GROUP_IDS) {
+            var copied = properties.remove(name);
+            if (group == null && copied != null) {
+                group = checkedLine("groupId", copied.value().toString());
+            }
+        }
+        return group;
+    }
+
     /** Returns the name of the parameter that applies to this message. */
     private String key(String name) {
         return params.text(name + suffix).isPresent() ? name + suffix : name;
@@ -136,7 +148,10 @@ public final class MetadataParams {
 
     /** Returns a field that other protocols put into a header. */
     private @Nullable String line(String name) {
-        var value = text(name).orElse(null);
+        return checkedLine(name, text(name).orElse(null));
+    }
+
+    private @Nullable String checkedLine(String name, @Nullable String value) {
         if (value != null && (MessageSize.ofText(value) > TEXT_BYTES_MAX || !PropertyParams.isOneLine(value))) {
             throw CmqError.OUT_OF_RANGE.because(
                     key(name),

@@ -11,9 +11,11 @@ import io.quorummq.core.message.PropertyValue;
 import io.quorummq.core.message.ReservedProperties;
 import io.quorummq.rest.json.JsonValues;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -21,6 +23,9 @@ import java.util.stream.Collectors;
 
 /** Reads the typed properties of a message from the JSON objects in {@code properties} and {@code propertyTypes}. */
 final class PropertyParams {
+    /** The properties in which other protocols show the group. They are returned, although their names are reserved. */
+    static final List<String> GROUP_IDS = List.of("JMSXGroupID", "_AMQ_GROUP_ID");
+
     private static final int PROPERTIES_MAX = 128;
 
     /** Names are not canonicalized, because callers choose them. */
@@ -29,6 +34,8 @@ final class PropertyParams {
             .build();
 
     private static final Set<String> NON_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+    private static final Pattern MQTT_USER_PROPERTY = Pattern.compile("^mqtt\\.ordered\\.user\\.property\\.[0-9]+\\.");
+    private static final Pattern TIME = Pattern.compile("[0-9]{1,18}");
     private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,19}");
     private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,400}(\\.[0-9]{1,400})?([eE][-+]?[0-9]{1,4})?");
 
@@ -50,9 +57,17 @@ final class PropertyParams {
             types.put(name, type(typesKey, name, label));
         });
         var properties = new LinkedHashMap<String, PropertyValue>();
-        values.forEach((name, value) -> {
-            checkName(valuesKey, name);
-            var type = types.getOrDefault(name, defaultType(value));
+        values.forEach((given, value) -> {
+            var name = given.startsWith("mqtt.")
+                    ? MQTT_USER_PROPERTY.matcher(given).replaceFirst("")
+                    : given;
+            if (ReservedProperties.contains(name) && wasAdded(name, values)) {
+                return;
+            }
+            if (!GROUP_IDS.contains(name)) {
+                checkName(valuesKey, name);
+            }
+            var type = types.getOrDefault(given, defaultType(value));
             try {
                 properties.put(name, new PropertyValue(type, convert(value, type)));
             } catch (IllegalArgumentException invalid) {
@@ -60,6 +75,22 @@ final class PropertyParams {
             }
         });
         return properties;
+    }
+
+    /** Returns whether a reserved property comes from a delivery over another protocol, and asks nothing of this send. */
+    private static boolean wasAdded(String name, Map<String, Scalar> all) {
+        var value = all.get(name);
+        if (value == null) {
+            return true; // An MQTT client has copied it.
+        }
+        var text = value.text();
+        return switch (name) {
+            case "_AMQ_DUPL_ID" -> text.startsWith("qmq-send:") || value.equals(all.get("__HDR_MESSAGE_ID"));
+            case "_AMQ_SCHED_DELIVERY" ->
+                TIME.matcher(text).matches()
+                        && Long.parseLong(text) <= InstantSource.system().millis();
+            default -> ReservedProperties.isDescriptive(name);
+        };
     }
 
     /** Returns whether the text is valid Unicode without line breaks or other control characters. */

@@ -79,6 +79,21 @@ final class ClockTest {
     }
 
     @Test
+    void aForwardedMessageIsNotDelayedAgain() throws JMSException {
+        JmsLibrary.CORE.send(broker, "delayed", "later", HOUR);
+        broker.advance(HOUR);
+
+        try (var connection = JmsLibrary.CORE.factory(broker).createConnection(broker.secretId(), broker.secretKey())) {
+            connection.start();
+            var session = connection.createSession();
+            var message = session.createConsumer(session.createQueue("delayed")).receive(HOUR.toMillis() / 60);
+            session.createProducer(session.createQueue("forwarded")).send(message);
+        }
+
+        assertThat(receive("forwarded")).containsExactly("later");
+    }
+
+    @Test
     void aLeaseEnds() {
         var queue = queue("leased", Map.of("visibilityTimeout", "3600"));
         cmq.sendMessage(queue, "again", Duration.ZERO).join();

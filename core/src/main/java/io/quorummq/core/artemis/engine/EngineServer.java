@@ -568,7 +568,14 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
                 admission().limits().stalled().outputOf(connection));
         var notices = new DeletionNotices(this, callback, connection);
         return new ConvertingCallback(
-                callback, unconvertible, requestIds, attempts, notices::deliver, conversions, duplicates);
+                callback,
+                unconvertible,
+                requestIds,
+                attempts,
+                notices::deliver,
+                conversions,
+                duplicates,
+                context.clock());
     }
 
     private boolean showsFlag(ServerConsumer consumer) {

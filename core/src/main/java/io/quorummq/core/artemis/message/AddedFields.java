@@ -202,6 +202,7 @@ public final class AddedFields {
         changesOf(headers)
                 .forEach((name, value) -> headers.compute(name, (key, old) -> value == null ? null : value.toString()));
         headers.remove("__AMQ_CID"); // It would hide the message from a no-local consumer of the first producer.
+        headers.remove("_AMQ_ROUTING_TYPE"); // It would override the destination's.
         var due = headers.remove("_AMQ_SCHED_DELIVERY"); // It would be stored as text, and then rejected.
         if (due != null && !headers.containsKey("AMQ_SCHEDULED_DELAY")) {
             headers.putIfAbsent("AMQ_SCHEDULED_TIME", due);

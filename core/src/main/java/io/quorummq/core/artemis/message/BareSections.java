@@ -81,8 +81,15 @@ public final class BareSections {
         }
         var body = AMQPMessageBrokerAccessor.getRemainingBodyPosition(message);
         var end = body < 0 ? sent.limit() : body;
+        var initials = 0L; // A shift uses the low six bits of a character.
+        for (var name : names) {
+            initials |= 1L << name.charAt(0);
+        }
         for (var at = 0; at < end; at++) {
             var first = sent.get(at);
+            if ((initials & (1L << first)) == 0) {
+                continue;
+            }
             for (var name : names) {
                 if (first == name.charAt(0) && at + name.length() <= end && hasAt(sent, at, name)) {
                     return true;

@@ -94,7 +94,13 @@ record DestinationResolver(
     private @Nullable RoutingType routingOf(Request request, @Nullable AddressInfo known) {
         var type = request.routing().type();
         if (known == null || known.getRoutingTypes().isEmpty()) {
-            return type != null ? type : settingsOf(request.address()).getDefaultAddressRoutingType();
+            // A new topic would drop the message.
+            var isGuessedTopic = type == RoutingType.MULTICAST
+                    && !request.routing().isStated()
+                    && request.mark().mode() == ForwardMode.CLIENT;
+            return type != null && !isGuessedTopic
+                    ? type
+                    : settingsOf(request.address()).getDefaultAddressRoutingType();
         }
         var isWrongGuess = !request.routing().isStated()
                 && type != null

@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.message.convert;
 
 import io.quorummq.core.artemis.message.output.CoreCredit;
+import io.quorummq.core.thread.OffsetClock;
+import java.time.InstantSource;
 import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
@@ -25,6 +27,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final BiConsumer<ServerConsumer, Runnable> notices;
     private final DeliveryMemory conversions;
     private final OpenWireDuplicateBypass duplicates;
+    private final InstantSource clock;
     private final DeliveryConverter form;
     private final OrderlyRelease orderly;
     private final BrowserEndMarkers browserEnds = new BrowserEndMarkers();
@@ -41,7 +44,9 @@ public final class ConvertingCallback implements SessionCallback {
             DeliveryAttemptTracker attempts,
             BiConsumer<ServerConsumer, Runnable> notices,
             DeliveryMemory conversions,
-            OpenWireDuplicateBypass duplicates) {
+            OpenWireDuplicateBypass duplicates,
+            InstantSource clock) {
+        this.clock = clock;
         this.duplicates = duplicates;
         this.conversions = conversions;
         this.notices = notices;
@@ -69,7 +74,14 @@ public final class ConvertingCallback implements SessionCallback {
             new EmptyQueueMarker(stored, consumer, session, conversions.transport(), delivery).deliverWhenEmpty();
             return 0;
         }
+        noteDeliveryTime(stored, consumer);
         return deliver(ref, stored, consumer, attempts.shownCount(ref, consumer, deliveryCount));
+    }
+
+    private void noteDeliveryTime(Message stored, ServerConsumer consumer) {
+        if (OffsetClock.offsetMillis(clock) > 0 && !consumer.isBrowseOnly() && stored.hasScheduledDeliveryTime()) {
+            OffsetClock.noteShown(clock, stored.getScheduledDeliveryTime());
+        }
     }
 
     private int deliver(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
@@ -113,6 +125,7 @@ public final class ConvertingCallback implements SessionCallback {
     public int sendLargeMessage(MessageReference ref, ServerConsumer consumer, long bodySize, int deliveryCount) {
         // This path is used only for core messages to core consumers.
         var stored = (ICoreMessage) ref.getMessage();
+        noteDeliveryTime(stored, consumer);
         var head = CoreMessageCopier.withoutFalseMarks(stored, CoreMessageCopier::head);
         var size = session.sendLargeMessage(
                 convertedReference(ref, stored, DeliveryModes.head(head)),

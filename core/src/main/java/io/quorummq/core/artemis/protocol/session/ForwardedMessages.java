@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.protocol.session;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.message.AddedFields;
 import io.quorummq.core.artemis.message.AmqpPeer;
+import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.message.convert.SubstituteIds;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -37,6 +39,7 @@ final class ForwardedMessages {
     }
 
     /** Cleans a message under the session's monitor, and returns the routing type with which to send it. */
+    @Nullable
     RoutingType clean(Message message, @Nullable SimpleString address, RoutingType routing) {
         if (sender == null) {
             sender = identifySender();
@@ -44,10 +47,14 @@ final class ForwardedMessages {
         if (sender == Sender.STOMP) {
             AddedFields.removeFrameHeaders(message);
         } else if (sender == Sender.AMQP && message instanceof AMQPMessage amqp) {
+            SubstituteIds.renew(amqp);
             AddedFields.removeFrom(amqp);
+        } else if (sender == Sender.CLASSIC) {
+            SubstituteIds.assignToClassic(message);
         } else if (sender == Sender.CORE_JMS && message instanceof CoreMessage core) {
             AddedFields.removeFrom(core);
         } else if (sender == Sender.CORE_API && message instanceof CoreMessage core && !isMoved(core)) {
+            SubstituteIds.renew(core);
             AddedFields.removeFrom(core);
             if (UnconfirmedProducers.wasReceived(core)) {
                 core.removeProperty(MessageUtil.CONNECTION_ID_PROPERTY_NAME);
@@ -72,6 +79,9 @@ final class ForwardedMessages {
             // A bridge without duplicate detection has no other mark.
             return preAcknowledges ? Sender.OTHER : Sender.CORE_API;
         }
+        if (OpenWire.PROTOCOL.equals(connection.getProtocolName())) {
+            return Sender.CLASSIC;
+        }
         return connection instanceof StompConnection ? Sender.STOMP : Sender.OTHER;
     }
 
@@ -81,8 +91,10 @@ final class ForwardedMessages {
                 || message.containsProperty(Message.HDR_ROUTE_TO_IDS);
     }
 
-    /** The Core API keeps the routing type of a received message, so the type yields to an address that lacks it. */
-    private RoutingType reroute(Message message, @Nullable SimpleString address, RoutingType routing) {
+    /** The Core API keeps the routing type of a received message, so the type yields to an address that lacks it. A new topic would
+     * drop the message, so a missing name is treated as for a message without a type.
+     */
+    private @Nullable RoutingType reroute(Message message, @Nullable SimpleString address, RoutingType routing) {
         if (address == null || routing == null) {
             return routing;
         }
@@ -92,6 +104,10 @@ final class ForwardedMessages {
             return routing;
         }
         var known = server.getAddressInfo(name);
+        if (known == null && routing == RoutingType.MULTICAST) {
+            message.setRoutingType(null);
+            return null;
+        }
         if (known == null || known.getRoutingTypes().size() != 1) {
             return routing;
         }
@@ -104,6 +120,7 @@ final class ForwardedMessages {
         CORE_API,
         AMQP,
         STOMP,
+        CLASSIC,
         OTHER
     }
 }

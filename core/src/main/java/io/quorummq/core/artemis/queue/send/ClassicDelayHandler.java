@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.send;
 import io.quorummq.core.artemis.extension.RelativeDelay;
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.queue.send.DelayRules.InvalidDelayException;
+import io.quorummq.core.thread.OffsetClock;
 import java.time.InstantSource;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -67,7 +68,10 @@ final class ClassicDelayHandler {
     /** Converts the delivery time to the cluster clock, because Artemis added the delay to this node's local time. */
     private boolean convertToClusterClock(Message message) {
         var due = message.getScheduledDeliveryTime();
-        if (due == null || due == 0 || !(message.getObjectProperty(ARRIVAL) instanceof Long arrival)) {
+        if (due == null
+                || due == 0
+                || OffsetClock.wasShown(clock, due)
+                || !(message.getObjectProperty(ARRIVAL) instanceof Long arrival)) {
             return false;
         }
         // A negative value means that the sum overflowed. The delay is then rejected as too long.

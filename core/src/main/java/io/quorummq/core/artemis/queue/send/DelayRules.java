@@ -2,8 +2,10 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.RelativeDelay;
+import io.quorummq.core.thread.OffsetClock;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class DelayRules {
     private static final SimpleString TIME = SimpleString.of("x-opt-delivery-time");
     private static final SimpleString DELAY = SimpleString.of("x-opt-delivery-delay");
+
+    private static final Pattern DIGITS = Pattern.compile("0|[0-9]{13}");
 
     private final InstantSource clock;
     private final Duration longest;
@@ -43,7 +47,7 @@ final class DelayRules {
 
     /**
      * Shifts a delivery time from the producer's clock so that it is equally far in the future on a clock that has been
-     * advanced by the offset.
+     * advanced by the offset. The time of a forwarded message is already one of that clock.
      *
      * @return whether the message was changed
      */
@@ -51,7 +55,10 @@ final class DelayRules {
         var time = message instanceof ICoreMessage
                 ? message.getObjectProperty(Message.HDR_SCHEDULED_DELIVERY_TIME)
                 : message.getAnnotation(TIME);
-        if (time instanceof Long due && due > 0 && due < Long.MAX_VALUE - offsetMillis) {
+        if (time instanceof Long due
+                && due > 0
+                && due < Long.MAX_VALUE - offsetMillis
+                && !OffsetClock.wasShown(clock, due)) {
             message.setScheduledDeliveryTime(due + offsetMillis);
             return true;
         }
@@ -60,9 +67,18 @@ final class DelayRules {
 
     private boolean applyToCore(Message message) throws ActiveMQException {
         var name = Message.HDR_SCHEDULED_DELIVERY_TIME;
-        if (message.containsProperty(name)) {
-            checkTime(name, number(name, message.getObjectProperty(name)));
+        if (!message.containsProperty(name)) {
+            return false;
         }
+        var time = message.getObjectProperty(name);
+        // A STOMP consumer gets the time as text, and may copy it to a message of another protocol.
+        if (time instanceof CharSequence text
+                && DIGITS.matcher(text).matches()
+                && Long.parseLong(text.toString()) <= clock.millis()) {
+            message.removeProperty(name);
+            return true;
+        }
+        checkTime(name, number(name, time));
         return false;
     }
 

@@ -140,6 +140,9 @@ public interface FeatureLevel {
     /** The level at which a shard asks another whether the duplicate IDs of a transaction are known. */
     int DUPLICATE_QUERY = 7;
 
+    /** The level at which an envelope lets its owner drop the message where a local one would be dropped. */
+    int FORWARDED_DROPS = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

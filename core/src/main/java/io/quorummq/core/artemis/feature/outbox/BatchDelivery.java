@@ -151,7 +151,7 @@ final class BatchDelivery {
     private void requireCapacity(Envelope envelope, DestinationResolver.Destination destination) throws Exception {
         var queue = destination.queue();
         var pages = server.getPagingManager().getPageStore(CompositeAddress.extractAddressName(destination.address()));
-        if (envelope.hasLeftQueue()) {
+        if (envelope.hasLeftQueue() || (queue != null && !envelope.mayBeDropped())) {
             if (queue != null && !queue.isEnabled()) {
                 throw NotStoredException.temporary("queue " + queue.getName() + " is disabled");
             }
@@ -300,7 +300,7 @@ final class BatchDelivery {
 
     private static Origin originOf(Envelope envelope) {
         return switch (envelope.mode()) {
-            case CLIENT, MQTT -> Origin.FORWARDED;
+            case CLIENT, MQTT -> envelope.mayBeDropped() ? Origin.FORWARDED : Origin.FORWARDED_BELOW_LEVEL_7;
             case SUBSCRIPTION -> Origin.SUBSCRIPTION;
             case MOVE -> Origin.MOVE;
             case BROKER, UNDELIVERABLE -> envelope.isDeadLetter() ? Origin.DEAD_LETTERING : Origin.DIVERT;

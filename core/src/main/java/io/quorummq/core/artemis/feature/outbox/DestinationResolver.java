@@ -57,19 +57,20 @@ record DestinationResolver(
                     .targets()
                     .createQueueFor(SimpleString.of(envelope.deadLetterOf()), envelope.address());
         }
-        return resolve(new Request(envelope.address(), envelope.routing(), envelope.mark(), false));
+        return resolve(new Request(envelope.address(), envelope.routing(), envelope.mark(), false, envelope.mayBeDropped()));
     }
 
     /** Works like {@link #resolve(Envelope)} for a message that a client has yet to send, and creates nothing. */
     Destination preview(SendTarget.Key key) throws Exception {
         var mark = new ForwardMode.Mark(key.isMqtt() ? ForwardMode.MQTT : ForwardMode.CLIENT, key.account());
-        return resolve(new Request(key.address(), new Envelope.Routing(key.routing(), key.isStated()), mark, true));
+        return resolve(new Request(key.address(), new Envelope.Routing(key.routing(), key.isStated()), mark, true, true));
     }
 
     private Destination resolve(Request request) throws Exception {
         var address = request.address();
         var known = server.getAddressInfo(CompositeAddress.extractAddressName(address));
         if (known == null
+ && request.mayBeDropped()
                 && request.mark().mode() == ForwardMode.MQTT
                 && !settingsOf(address).isAutoCreateAddresses()) {
             return at(address, RoutingType.MULTICAST); // Wildcard subscribers need no address.
@@ -228,5 +229,5 @@ record DestinationResolver(
         }
     }
 
-    private record Request(SimpleString address, Envelope.Routing routing, ForwardMode.Mark mark, boolean isPreview) {}
+    private record Request(SimpleString address, Envelope.Routing routing, ForwardMode.Mark mark, boolean isPreview, boolean mayBeDropped) {}
 }

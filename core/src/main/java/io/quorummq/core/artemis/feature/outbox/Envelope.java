@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * @param dueMillis the scheduled delivery time, or 0
  * @param isDelayRelative whether that time was computed on the clock of the shard that has the outbox
  * @param deadLetterOf the address at which the message was dead-lettered or expired, or an empty string
- * @param hops the {@link HopCount} before this envelope, which is stored only if it or the next field is set
+ * @param hops the {@link HopCount} before this envelope, which is stored only if it or a later field is set
  * @param connectionId the producer's connection, for {@code noLocal}, or an empty string; an AMQP message does not encode it
+ * @param mayBeDropped false if the message was confirmed below level 7, with the promise that it waits or is dead-lettered
  */
 @SuppressWarnings("EnumOrdinal") // ForwardMode documents that its order is stored.
 record Envelope(
@@ -44,7 +45,8 @@ record Envelope(
         String deadLetterOf,
         EncodedMessage message,
         int hops,
-        String connectionId) {
+        String connectionId,
+        boolean mayBeDropped) {
     private static final int HEADER_BYTES = 256;
     private static final int CONNECTION_ID_LENGTH_MAX = 16 << 10;
 
@@ -72,7 +74,8 @@ record Envelope(
                 Objects.toString(origin, ""),
                 EncodedMessage.referringTo(message),
                 HopCount.of(context.getTransaction()),
-                level.allows(FeatureLevel.FORWARDED_CONNECTION_ID) ? connectionIdOf(message) : "");
+                level.allows(FeatureLevel.FORWARDED_CONNECTION_ID) ? connectionIdOf(message) : "",
+ level.allows(FeatureLevel.FORWARDED_DROPS));
     }
 
     private static String connectionIdOf(Message message) {
@@ -103,7 +106,8 @@ record Envelope(
                 deadLetterOf,
                 changed,
                 hops,
-                connectionId);
+                connectionId,
+ mayBeDropped);
     }
 
     ForwardMode mode() {
@@ -137,11 +141,14 @@ record Envelope(
             out.writeBoolean(isDelayRelative);
             out.writeUTF(deadLetterOf);
             message.writeTo(out);
-            if (hops > 0 || !connectionId.isEmpty()) {
+            if (hops > 0 || !connectionId.isEmpty() || mayBeDropped) {
                 out.writeInt(hops);
             }
-            if (!connectionId.isEmpty()) {
+            if (!connectionId.isEmpty() || mayBeDropped) {
                 out.writeUTF(connectionId);
+            }
+            if (mayBeDropped) {
+                out.writeBoolean(true);
             }
         });
     }
@@ -175,7 +182,8 @@ record Envelope(
                         in.readUTF(),
                         EncodedMessage.readFrom(in),
                         in.available() > 0 ? in.readInt() : 0,
-                        in.available() > 0 ? in.readUTF() : ""));
+                        in.available() > 0 ? in.readUTF() : "",
+ in.available() > 0 && in.readBoolean()));
     }
 
     /**

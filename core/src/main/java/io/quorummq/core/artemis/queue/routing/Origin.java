@@ -26,6 +26,8 @@ public enum Origin {
     HALF_MESSAGE(Source.PRODUCER, REJECT, REJECT, REJECT, REJECT),
     /** A client's send that another shard has confirmed. Placement must not change its result. */
     FORWARDED(CLIENT),
+    /** Such a send that was confirmed with the promise that no filter drops it. It may have waited through an upgrade. */
+    FORWARDED_BELOW_LEVEL_7(Source.PRODUCER, DEAD_LETTER, DEAD_LETTER, DEAD_LETTER, DROP),
     /** A message that core federation has fetched from another broker. */
     FEDERATION(Source.PRODUCER, DEAD_LETTER, DEAD_LETTER, DEAD_LETTER, DROP),
     /** The copy that a divert makes. */

@@ -15,6 +15,7 @@ public enum TransactionProperty {
     REMOTE_ACKS,
     REMOTE_BRANCHES,
     REMOTE_DUPLICATE_IDS,
+    HAS_SEND_WITHOUT_ID,
     IS_POSTPONED,
     DEAD_LETTER_SOURCE;
 

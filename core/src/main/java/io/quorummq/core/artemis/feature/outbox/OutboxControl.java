@@ -122,7 +122,12 @@ public final class OutboxControl {
 
     /** Completes when the messages that now wait for an address have been forwarded, or the time is up. */
     public CompletableFuture<Void> forwarded(String address, Duration limit) {
-        return flush(address, message -> false, Long.MAX_VALUE, limit).thenApply(result -> null);
+        return isForwardedWithin(address, limit).thenApply(result -> null);
+    }
+
+    /** Works like {@link #forwarded(String, Duration)}, and completes with false if the time is up. */
+    public CompletableFuture<Boolean> isForwardedWithin(String address, Duration limit) {
+        return flush(address, message -> false, Long.MAX_VALUE, limit).thenApply(OutboxFlushResult::isComplete);
     }
 
     /** Works like {@link #forwarded(String, Duration)} for all addresses of a tenant. */

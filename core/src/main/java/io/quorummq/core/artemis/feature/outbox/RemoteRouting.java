@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.outbox;
 
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.AddressLookups;
 import io.quorummq.core.artemis.extension.ForwardMode;
@@ -124,15 +125,21 @@ final class RemoteRouting implements SendStep {
 
     @Override
     public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
-        if (isInstalled && owners.isRemote(address.toString())) {
+        if (!isInstalled) {
+            return;
+        }
+        var isRemote = owners.isRemote(address.toString());
+        if (isRemote) {
             var mode =
                     session.getRemotingConnection() instanceof MQTTConnection ? ForwardMode.MQTT : ForwardMode.CLIENT;
             mode.applyTo(message, CredentialSecurityManager.accountOf(session));
-            if (tx != null && SendTransaction.includesSend(session, tx)) {
-                var id = message.getDuplicateIDBytes();
-                if (id != null) {
-                    duplicateIds.onSend(session, tx, CompositeAddress.extractAddressName(address), id);
-                }
+        }
+        if (tx != null && SendTransaction.includesSend(session, tx)) {
+            var id = message.getDuplicateIDBytes();
+            if (id == null) {
+                tx.putProperty(TransactionProperty.HAS_SEND_WITHOUT_ID.index(), true);
+            } else if (isRemote) {
+                duplicateIds.onSend(session, tx, CompositeAddress.extractAddressName(address), id);
             }
         }
     }

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import org.apache.activemq.artemis.api.core.ActiveMQTransactionRolledBackException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
+import io.quorummq.core.thread.Futures;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.memory.BoundedMap;
@@ -18,7 +22,8 @@ import org.apache.activemq.artemis.utils.ByteUtil;
 
 /**
  * Fails a transaction that repeats a duplicate ID of another shard, as on one shard. The owner would discard only that message,
- * and store the others of a repeated transaction twice. It is asked once, when the transaction ends, unless it is unavailable.
+ * and store the others of a repeated transaction twice. It is asked when the transaction ends. If it cannot tell, the transaction
+ * commits only if each of its messages has a duplicate ID.
  */
 final class RemoteDuplicates {
     private static final int PROPERTY = TransactionProperty.REMOTE_DUPLICATE_IDS.index();
@@ -33,8 +38,10 @@ final class RemoteDuplicates {
     /** The hashes of the IDs that were checked last, whose messages may still be in an outbox. */
     private final Map<Integer, Boolean> recent = BoundedMap.lru(REMEMBERED_MAX);
 
-    /** The addresses whose outboxes have been waited for, because an earlier leader may have left messages there. */
-    private final Map<SimpleString, Boolean> flushed = BoundedMap.lru(REMEMBERED_MAX);
+    private final AtomicLong checked = new AtomicLong();
+
+    /** For each address, how many IDs had been checked when the messages in its outbox were last seen to arrive. */
+    private final Map<SimpleString, Long> flushed = BoundedMap.lru(REMEMBERED_MAX);
 
     RemoteDuplicates(RemoteContext context, RemoteTargets targets) {
         this.context = context;
@@ -50,7 +57,8 @@ final class RemoteDuplicates {
         if (check == null) {
             check = new Check(client);
             tx.putProperty(PROPERTY, check);
-            tx.addOperation(check);
+            // It runs after the IDs are claimed, so that no other transaction can commit them during the check.
+            tx.afterStore(check);
         }
         check.add(address, id);
     }
@@ -66,29 +74,71 @@ final class RemoteDuplicates {
                 .toList();
     }
 
-    private void requireNew(RemoteClient client, SimpleString address, List<String> ids) throws Exception {
-        var mayBeWaiting = !flushed.containsKey(address);
-        for (var id : ids) {
-            mayBeWaiting |= recent.put(Objects.hash(address, id), true) != null;
+    /** Asks about all addresses at once, because the transaction is locked meanwhile. */
+    private void requireNew(RemoteClient client, Map<SimpleString, List<String>> ids, boolean hasSendWithoutId)
+            throws Exception {
+        var mayBeWaiting = new ArrayList<SimpleString>();
+        ids.forEach((address, ofAddress) -> {
+            if (remember(address, ofAddress) || (hasSendWithoutId && hasUnknownIds(address))) {
+                mayBeWaiting.add(address);
+            }
+        });
+        var isCertain = ask(client, ids);
+        if (isCertain && !mayBeWaiting.isEmpty()) {
+            var haveArrived = client.block(Futures.allOf(mayBeWaiting.stream().map(this::flush).toList()));
+            isCertain = ask(client, ids) && !haveArrived.contains(false);
         }
-        if (ask(client, address, ids) && mayBeWaiting) {
-            client.block(targets.forwarded(address));
-            flushed.put(address, true);
-            ask(client, address, ids);
+        if (!isCertain && hasSendWithoutId) {
+            throw new ActiveMQTransactionRolledBackException("failed to check the duplicate ids for " + ids.keySet()
+                    + ", because another shard is unavailable or an outbox is stalled. Repeat the transaction, or give each"
+                    + " of its messages a duplicate id");
         }
     }
 
-    /** Returns whether the owner has responded, and throws if it knows one of the IDs. */
-    private boolean ask(RemoteClient client, SimpleString address, List<String> ids) throws Exception {
+    /** Returns whether one of the IDs was checked recently. */
+    private boolean remember(SimpleString address, List<String> ids) {
+        checked.addAndGet(ids.size());
+        var isKnown = false;
+        for (var id : ids) {
+            isKnown |= recent.put(Objects.hash(address, id), true) != null;
+        }
+        return isKnown;
+    }
+
+    /** Returns whether the outbox may have IDs that an earlier leader has checked, or that have been forgotten. */
+    private boolean hasUnknownIds(SimpleString address) {
+        var checkedThen = flushed.get(address);
+        return checkedThen == null || checked.get() - checkedThen > REMEMBERED_MAX / 2;
+    }
+
+    private CompletableFuture<Boolean> flush(SimpleString address) {
+        var checkedThen = checked.get();
+        return targets.forwarded(address).thenApply(hasArrived -> {
+            if (hasArrived) {
+                flushed.put(address, checkedThen);
+            }
+            return hasArrived;
+        });
+    }
+
+    /** Returns whether all owners have responded, and throws if one knows an ID. */
+    private boolean ask(RemoteClient client, Map<SimpleString, List<String>> ids) throws Exception {
+        var questions = new ArrayList<CompletableFuture<Boolean>>();
+        ids.forEach((address, ofAddress) -> questions.add(ask(address, ofAddress)));
+        return !client.block(Futures.allOf(questions)).contains(false);
+    }
+
+    private CompletableFuture<Boolean> ask(SimpleString address, List<String> ids) {
         var question = new ArrayList<>(ids);
         question.add(0, address.toString());
-        var known = client.block(targets.ask(address, Frame.Operation.FIND_DUPLICATE, question));
-        if (known.isPresent() && !known.get().isEmpty()) {
+        return targets.ask(address, Frame.Operation.FIND_DUPLICATE, question).thenCompose(known -> {
+            if (known.isEmpty() || known.get().isEmpty()) {
+                return CompletableFuture.completedFuture(known.isPresent());
+            }
             var id = Base64.getDecoder().decode(known.get().get(0));
-            throw new ActiveMQDuplicateIdException("a message to " + address + " with duplicate id "
-                    + ByteUtil.toSimpleString(id) + " is already stored");
-        }
-        return known.isPresent();
+            return CompletableFuture.failedFuture(new ActiveMQDuplicateIdException("a message to " + address
+                    + " with duplicate id " + ByteUtil.toSimpleString(id) + " is already stored"));
+        });
     }
 
     /** The IDs of one transaction, by address. */
@@ -126,9 +176,7 @@ final class RemoteDuplicates {
                 return;
             }
             try {
-                for (var sent : take().entrySet()) {
-                    requireNew(client, sent.getKey(), sent.getValue());
-                }
+                requireNew(client, take(), tx.getProperty(TransactionProperty.HAS_SEND_WITHOUT_ID.index()) != null);
             } catch (Exception e) {
                 tx.rollback();
                 throw e;

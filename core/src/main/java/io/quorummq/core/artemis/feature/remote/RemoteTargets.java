@@ -166,9 +166,9 @@ final class RemoteTargets {
                 .completeOnTimeout(Optional.empty(), RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Completes when the messages that wait for an address have reached its owner, or its outbox counts as stalled. */
-    CompletableFuture<Void> forwarded(SimpleString address) {
-        return context.outboxes().control().forwarded(address.toString(), FORWARDING_MAX);
+    /** Completes when the messages that wait for an address have reached its owner, or with false if its outbox is stalled. */
+    CompletableFuture<Boolean> forwarded(SimpleString address) {
+        return context.outboxes().control().isForwardedWithin(address.toString(), FORWARDING_MAX);
     }
 
     private static boolean isMissing(SendTarget target) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import java.util.ArrayList;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.thread.Futures;
@@ -28,23 +30,40 @@ final class ClientIds {
 
     private ClientIds() {}
 
-    /** A shard that does not respond counts as having no connections, because a failover would close them. */
+    /**
+     * A shard that does not respond counts as having no connections, because a failover would close them. If it was only late
+     * and has the ID, the connection is closed then.
+     */
     static CompletableFuture<Boolean> findElsewhere(RemoteClient client, String id) {
         var context = client.context();
         if (!context.mayQuery() || client.tenant().nameOf(id).startsWith(GENERATED)) {
             return CompletableFuture.completedFuture(false);
         }
         var question = List.of(client.connection().getProtocolName(), id, Accounts.idOf(client.account()));
-        return Futures.allOf(client.visibleShards().stream()
-                        .filter(shard -> shard != context.shard())
-                        .map(shard -> client.shared()
-                                .links()
-                                .withUnlessStalled(
-                                        shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question))
-                                .exceptionally(unavailable -> List.of())
-                                .completeOnTimeout(List.of(), RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS))
-                        .toList())
-                .thenApply(answers -> answers.stream().anyMatch(holders -> !holders.isEmpty()));
+        var links = client.shared().links();
+        var answers = new ArrayList<CompletableFuture<Boolean>>();
+        var promptAnswers = new ArrayList<CompletableFuture<Boolean>>();
+        for (var shard : client.visibleShards()) {
+            if (shard != context.shard()) {
+                var answer = links.with(shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question))
+                        .handle((holders, unavailable) -> holders != null && !holders.isEmpty());
+                answers.add(answer);
+                promptAnswers.add(links.withUnlessStalled(shard, owner -> answer)
+                        .exceptionally(late -> false)
+                        .completeOnTimeout(false, RESPONSE_MAX.toMillis(), TimeUnit.MILLISECONDS));
+            }
+        }
+        var isRejected = Futures.allOf(promptAnswers).thenApply(all -> all.contains(true));
+        for (var answer : answers) {
+            BackgroundTasks.logFailure(
+                    answer.thenAcceptBoth(isRejected, (isTaken, wasRejected) -> {
+                        if (isTaken && !wasRejected) {
+                            client.disconnect("its client ID " + id + " is in use on another shard");
+                        }
+                    }),
+                    "checking a client ID");
+        }
+        return isRejected;
     }
 
     /** Returns the ID if a connection has it. One of the asking user does not count, because that login has moved away. */

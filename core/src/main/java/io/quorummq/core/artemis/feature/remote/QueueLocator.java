@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.memory.BoundedMap;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -41,6 +43,9 @@ final class QueueLocator {
     private volatile @Nullable QueueConfiguration expected;
 
     private volatile boolean isThorough;
+
+    /** The shards of the addresses that the client has named. A search waits for them, because its topic is among those. */
+    private final Set<Integer> used = ConcurrentHashMap.newKeySet();
 
     /**
      * The result of a search.
@@ -86,6 +91,15 @@ final class QueueLocator {
         return context.owners().shardsMatching(address.toString());
     }
 
+    /** Works like {@link #shardsOf} for an address that the client has named. */
+    List<Integer> use(SimpleString address) {
+        var shards = shardsOf(address);
+        if (!used.containsAll(shards)) {
+            used.addAll(shards);
+        }
+        return shards;
+    }
+
     /** Returns the shards that may have the queue, including this one. */
     List<Integer> candidates(SimpleString name) {
         return isPlaced(name) ? shardsOf(addressOf(name)) : client.visibleShards();
@@ -122,7 +136,7 @@ final class QueueLocator {
         var likely = shardsOf(address);
         var responses = new ArrayList<CompletableFuture<?>>();
         for (var shard : List.copyOf(silent)) {
-            var response = isThorough || likely.contains(shard)
+            var response = isThorough || likely.contains(shard) || used.contains(shard)
                     ? client.request(shard, Frame.Operation.QUERY_QUEUE, ranges.after(name))
                     : client.requestUnlessStalled(shard, Frame.Operation.QUERY_QUEUE, ranges.after(name));
             if (ranges.values().isEmpty() && likely.contains(shard)) {

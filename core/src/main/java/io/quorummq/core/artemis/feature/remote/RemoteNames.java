@@ -62,9 +62,9 @@ public final class RemoteNames {
         return client.visibleShards().size() > 1;
     }
 
-    /** Returns whether another shard has the address, or names that it matches. */
+    /** Returns whether another shard has the address, or names that it matches. Later searches wait for those shards. */
     public boolean isRemote(SimpleString address) {
-        return !queues.shardsOf(address).equals(List.of(context.shard()));
+        return !queues.use(address).equals(List.of(context.shard()));
     }
 
     /** Returns whether another shard may have the queue or a part of it. */

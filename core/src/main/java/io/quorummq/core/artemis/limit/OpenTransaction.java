@@ -36,6 +36,10 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     private final Map<ServerConsumer, UncommittedAcks> consumers = new ConcurrentHashMap<>(1);
     private volatile @Nullable LimitExceededException failure;
     private volatile boolean isEnded;
+
+    /** A commit or prepare holds the transaction's lock, and may wait for another shard meanwhile. */
+    private volatile boolean isCompleting;
+
     private boolean isCounted;
     private long bytes;
 
@@ -69,6 +73,9 @@ public final class OpenTransaction extends TransactionOperationAbstract {
      */
     public <T> T perform(Callable<T> work) throws Exception {
         synchronized (workLock) {
+            if (isCompleting) {
+                isCompleting = false; // The attempt has failed and left the transaction open.
+            }
             return work.call();
         }
     }
@@ -112,7 +119,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
      * failed.
      */
     boolean canFail() {
-        return owner != null && failure == null && !isEnded && !tx.isEffective();
+        return owner != null && failure == null && !isEnded && !isCompleting && !tx.isEffective();
     }
 
     void fail(ResourceLimit limit) {
@@ -128,6 +135,19 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         if (tx.getState() == Transaction.State.ROLLBACK_ONLY) {
             failure = reason;
             releaseBytes();
+            rollBackLater();
+        }
+    }
+
+    /** A send in progress may be waiting for another shard, so an AMQP connection's network thread is used only after it. */
+    private void rollBackLater() {
+        if (tx instanceof ProtonTransactionImpl) {
+            server.getThreadPool().execute(() -> {
+                synchronized (workLock) {
+                    executor().execute(this::rollBack);
+                }
+            });
+        } else {
             executor().execute(this::rollBack);
         }
     }
@@ -179,6 +199,16 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         consumers.keySet().stream()
                 .filter(consumer -> !consumer.isClosed())
                 .forEach(consumer -> consumer.setStarted(true));
+    }
+
+    @Override
+    public void beforePrepare(Transaction same) {
+        isCompleting = true;
+    }
+
+    @Override
+    public void beforeCommit(Transaction same) {
+        isCompleting = true;
     }
 
     @Override

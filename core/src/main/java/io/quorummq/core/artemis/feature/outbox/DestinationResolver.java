@@ -77,11 +77,12 @@ record DestinationResolver(
         }
         var routing = routingOf(request, known);
         if (known != null
-                && routing == RoutingType.MULTICAST
+                && routing != null
+                && (routing == RoutingType.MULTICAST || namesForeignQueue(address))
                 && request.mark().mode() == ForwardMode.CLIENT
                 && !known.getRoutingTypes().contains(routing)
                 && !settingsOf(address).isAutoCreateAddresses()) {
-            throw NotStoredException.permanent("the topic does not exist");
+            throw NotStoredException.permanent("the " + (routing == RoutingType.MULTICAST ? "topic" : "queue") + " does not exist");
         }
         var needsQueue = CompositeAddress.isFullyQualified(address)
                 ? server.locateQueue(CompositeAddress.extractQueueName(address)) == null
@@ -197,6 +198,14 @@ record DestinationResolver(
         } catch (ActiveMQAMQPNotFoundException wasTemporary) {
             throw NotStoredException.permanent("the temporary queue was deleted");
         }
+    }
+
+    /** Returns whether a qualified name has the queue of another address, so that the state of its own address is irrelevant. */
+    boolean namesForeignQueue(SimpleString address) {
+        var queue = CompositeAddress.isFullyQualified(address)
+                ? server.locateQueue(CompositeAddress.extractQueueName(address))
+                : null;
+        return queue != null && !queue.getAddress().equals(CompositeAddress.extractAddressName(address));
     }
 
     private AddressSettings settingsOf(SimpleString address) {

@@ -42,7 +42,7 @@ record TargetDescriber(ActiveMQServer server, EngineContext context, Destination
         var queue = new QueueLookup(server, context.queues())
                 .queueAt(key.address())
                 .filter(found -> destination.routing() == null || destination.routing() == found.getRoutingType());
-        var full = whyFull(address, hasAddress);
+        var full = whyFull(address, hasAddress && !destinations.namesForeignQueue(key.address()));
         return new SendTarget(
                 full.isPresent() ? State.FULL : State.OPEN,
                 full.orElse(""),
@@ -54,12 +54,12 @@ record TargetDescriber(ActiveMQServer server, EngineContext context, Destination
                         .isPresent());
     }
 
-    private Optional<String> whyFull(SimpleString address, boolean exists) throws Exception {
+    private Optional<String> whyFull(SimpleString address, boolean wouldStore) throws Exception {
         var paging = server.getPagingManager();
         if (paging.isDiskFull()) {
             return Optional.of("the disk of the shard that has " + address + " is full");
         }
-        return Optional.ofNullable(exists ? paging.getPageStore(address) : null)
+        return Optional.ofNullable(wouldStore ? paging.getPageStore(address) : null)
                 .filter(pages -> pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.FAIL && pages.isFull())
                 .map(pages -> "address " + address + " is full");
     }

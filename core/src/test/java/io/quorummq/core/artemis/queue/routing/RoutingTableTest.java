@@ -105,10 +105,7 @@ final class RoutingTableTest {
             AMQP               =      rejected|dead  =         =         =        =          rejected|waits  rejected|dead
             AMQP_PREFIX        =      rejected|dead  =         =         =        =          rejected|waits  rejected|dead
             CORE_QUALIFIED     =      =              =         =         =        =          =               rejected
-            CORE_WRONG_QUEUE   =      =              =         =         =        =          rejected        dead
-            JMS_WRONG_QUEUE    =      =              =         =         =        =          rejected        dead
-            AMQP_WRONG_QUEUE   =      =              =         =         =        =          rejected        dead
-            STOMP_WRONG_QUEUE  =      =              =         =         =        =          rejected        =
+            CORE_WRONG_QUEUE   =      =              =         =         =        =          =               dead
             HTTP_PUBLISH       =      =              =         =         =        =          waits           =
             CORE_PUBLISH       =      =              =         =         =        =          waits           =
             EXCLUSIVE_DIVERT   =      =              =         =         =        =          waits           =
@@ -133,22 +130,22 @@ final class RoutingTableTest {
             CORE               stored     dead       waits      -nobody
             CORE_PREFIX        stored     dead       waits      dead
             CORE_QUALIFIED     stored     dead       waits      dead
-            CORE_WRONG_QUEUE   dead       dead       waits      dead
+            CORE_WRONG_QUEUE   dead       dead       dead       dead
             JMS                stored     dead       waits      dead
             JMS_PREFIX         stored     dead       waits      dead
             JMS_QUALIFIED      stored     dead       waits      dead
-            JMS_WRONG_QUEUE    dead       dead       waits      dead
+            JMS_WRONG_QUEUE    dead       dead       dead       dead
             JMS_TRANSACTION    stored     dead       waits      dead
             AMQP               stored     dead       waits      dead
             AMQP_PREFIX        stored     dead       waits      dead
             AMQP_QUALIFIED     stored     dead       waits      dead
-            AMQP_WRONG_QUEUE   dead       dead       waits      dead
+            AMQP_WRONG_QUEUE   dead       dead       dead       dead
             AMQP_ANONYMOUS     stored     dead       waits      dead
             AMQP_TRANSACTION   stored     dead       waits      dead
             STOMP              stored     dead       waits      -nobody
             STOMP_PREFIX       stored     dead       waits      dead
             STOMP_QUALIFIED    stored     dead       waits      dead
-            STOMP_WRONG_QUEUE  dead       dead       waits      dead
+            STOMP_WRONG_QUEUE  dead       dead       dead       dead
             MQTT               stored     -nobody    waits      -nobody
             MQTT_WILL          stored     -nobody    waits      -nobody
             """;

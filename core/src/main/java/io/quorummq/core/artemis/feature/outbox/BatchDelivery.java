@@ -150,7 +150,9 @@ final class BatchDelivery {
 
     private void requireCapacity(Envelope envelope, DestinationResolver.Destination destination) throws Exception {
         var queue = destination.queue();
-        var pages = destinations.namesForeignQueue(destination.address()) ? null : server.getPagingManager().getPageStore(CompositeAddress.extractAddressName(destination.address()));
+        var pages = destinations.namesForeignQueue(destination.address())
+                ? null
+                : server.getPagingManager().getPageStore(CompositeAddress.extractAddressName(destination.address()));
         if (envelope.hasLeftQueue() || (queue != null && !envelope.mayBeDropped())) {
             if (queue != null && !queue.isEnabled()) {
                 throw NotStoredException.temporary("queue " + queue.getName() + " is disabled");

@@ -57,20 +57,22 @@ record DestinationResolver(
                     .targets()
                     .createQueueFor(SimpleString.of(envelope.deadLetterOf()), envelope.address());
         }
-        return resolve(new Request(envelope.address(), envelope.routing(), envelope.mark(), false, envelope.mayBeDropped()));
+        return resolve(
+                new Request(envelope.address(), envelope.routing(), envelope.mark(), false, envelope.mayBeDropped()));
     }
 
     /** Works like {@link #resolve(Envelope)} for a message that a client has yet to send, and creates nothing. */
     Destination preview(SendTarget.Key key) throws Exception {
         var mark = new ForwardMode.Mark(key.isMqtt() ? ForwardMode.MQTT : ForwardMode.CLIENT, key.account());
-        return resolve(new Request(key.address(), new Envelope.Routing(key.routing(), key.isStated()), mark, true, true));
+        return resolve(
+                new Request(key.address(), new Envelope.Routing(key.routing(), key.isStated()), mark, true, true));
     }
 
     private Destination resolve(Request request) throws Exception {
         var address = request.address();
         var known = server.getAddressInfo(CompositeAddress.extractAddressName(address));
         if (known == null
- && request.mayBeDropped()
+                && request.mayBeDropped()
                 && request.mark().mode() == ForwardMode.MQTT
                 && !settingsOf(address).isAutoCreateAddresses()) {
             return at(address, RoutingType.MULTICAST); // Wildcard subscribers need no address.
@@ -82,7 +84,8 @@ record DestinationResolver(
                 && request.mark().mode() == ForwardMode.CLIENT
                 && !known.getRoutingTypes().contains(routing)
                 && !settingsOf(address).isAutoCreateAddresses()) {
-            throw NotStoredException.permanent("the " + (routing == RoutingType.MULTICAST ? "topic" : "queue") + " does not exist");
+            throw NotStoredException.permanent(
+                    "the " + (routing == RoutingType.MULTICAST ? "topic" : "queue") + " does not exist");
         }
         var needsQueue = CompositeAddress.isFullyQualified(address)
                 ? server.locateQueue(CompositeAddress.extractQueueName(address)) == null
@@ -238,5 +241,10 @@ record DestinationResolver(
         }
     }
 
-    private record Request(SimpleString address, Envelope.Routing routing, ForwardMode.Mark mark, boolean isPreview, boolean mayBeDropped) {}
+    private record Request(
+            SimpleString address,
+            Envelope.Routing routing,
+            ForwardMode.Mark mark,
+            boolean isPreview,
+            boolean mayBeDropped) {}
 }

@@ -75,7 +75,7 @@ record Envelope(
                 EncodedMessage.referringTo(message),
                 HopCount.of(context.getTransaction()),
                 level.allows(FeatureLevel.FORWARDED_CONNECTION_ID) ? connectionIdOf(message) : "",
- level.allows(FeatureLevel.FORWARDED_DROPS));
+                level.allows(FeatureLevel.FORWARDED_DROPS));
     }
 
     private static String connectionIdOf(Message message) {
@@ -107,7 +107,7 @@ record Envelope(
                 changed,
                 hops,
                 connectionId,
- mayBeDropped);
+                mayBeDropped);
     }
 
     ForwardMode mode() {
@@ -183,7 +183,7 @@ record Envelope(
                         EncodedMessage.readFrom(in),
                         in.available() > 0 ? in.readInt() : 0,
                         in.available() > 0 ? in.readUTF() : "",
- in.available() > 0 && in.readBoolean()));
+                        in.available() > 0 && in.readBoolean()));
     }
 
     /**

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import java.util.ArrayList;
-import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Futures;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import org.apache.activemq.artemis.api.core.ActiveMQTransactionRolledBackException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CompletableFuture;
-import io.quorummq.core.thread.Futures;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.memory.BoundedMap;
+import io.quorummq.core.thread.Futures;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
+import org.apache.activemq.artemis.api.core.ActiveMQTransactionRolledBackException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
@@ -85,7 +85,8 @@ final class RemoteDuplicates {
         });
         var isCertain = ask(client, ids);
         if (isCertain && !mayBeWaiting.isEmpty()) {
-            var haveArrived = client.block(Futures.allOf(mayBeWaiting.stream().map(this::flush).toList()));
+            var haveArrived = client.block(
+                    Futures.allOf(mayBeWaiting.stream().map(this::flush).toList()));
             isCertain = ask(client, ids) && !haveArrived.contains(false);
         }
         if (!isCertain && hasSendWithoutId) {

@@ -39,7 +39,7 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 final class PlacementCase {
     private static final AtomicInteger NUMBERS = new AtomicInteger();
     private static final Credential SENDER = new Credential("sender", "key").withRoles(Set.of("sender"));
-    private static final Credential READER = new Credential("reader", "key").withRoles(Set.of("reader"));
+    static final Credential READER = new Credential("reader", "key").withRoles(Set.of("reader"));
     private static final String LARGE = "x".repeat(2000);
 
     private final LinkedShards shards;

@@ -5,6 +5,7 @@ import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventu
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.LinkedShards;
@@ -26,6 +27,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -159,6 +162,57 @@ final class RemoteSendsTest {
             send(connection.createSession(), "far.declared.silent", "kept");
         }
         assertThat(shards.shard(0).take("DLQ", 1)).contains("kept");
+    }
+
+    @Test
+    void messagesThatWereConfirmedBeforeTheUpgradeAreNotDropped() throws Exception {
+        var owner = shards.shard(1).server();
+        var disabled = QueueConfiguration.of("far-disabled").setRoutingType(RoutingType.ANYCAST);
+        owner.createQueue(QueueConfiguration.of(disabled).setEnabled(false));
+        owner.createQueue(QueueConfiguration.of("far-filtered")
+                .setRoutingType(RoutingType.ANYCAST)
+                .setFilterString("a = 1"));
+        shards.shard(0).featureLevel(FeatureLevel.FORWARDED_DROPS - 1);
+        try (var connection = connect("core")) {
+            send(connection.createSession(), "far-disabled", "waiting");
+            send(connection.createSession(), "far-filtered", "unmatched");
+        } finally {
+            shards.shard(0).featureLevel(FeatureLevel.FORWARDED_DROPS);
+        }
+
+        assertThat(shards.shard(0).take("DLQ", 1)).contains("unmatched");
+        eventually(() -> assertThat(shards.shard(0).broker().outboxes())
+                .anyMatch(outbox -> outbox.lastError().orElse("").contains("is disabled")));
+        owner.updateQueue(disabled.setEnabled(true));
+        assertThat(shards.shard(1).take("far-disabled", 1)).containsExactly("waiting");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp"})
+    void repeatedTransactionStoresNothingTwiceWhileTheOwnerIsSilent(String protocol) throws Exception {
+        var name = "far-repeated-" + protocol;
+        shards.shard(1).create(name, QueueAttributes.DEFAULT);
+        try (var connection = connect(protocol)) {
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            commitWithId(session, name, "first", List.of("without id"));
+            shards.network = (from, to, request, deliver) -> CompletableFuture.failedFuture(new IOException("lost"));
+
+            assertThatThrownBy(() -> commitWithId(session, name, "first", List.of("without id")))
+                    .hasMessageContaining("Repeat the transaction");
+            commitWithId(session, name, "first", List.of());
+            commitWithId(session, name, "second", List.of());
+        }
+
+        assertThat(shards.shard(1).take(name, 3)).containsExactly("without id", "first", "second");
+    }
+
+    private static void commitWithId(Session session, String queue, String id, List<String> others)
+            throws JMSException {
+        ForwardingShards.send(session, queue, others);
+        var message = session.createTextMessage(id);
+        message.setStringProperty("_AMQ_DUPL_ID", id);
+        session.createProducer(session.createQueue(queue)).send(message);
+        session.commit();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.thread.FutureExecutor;
 import jakarta.jms.JMSException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -30,6 +32,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,51 @@ final class SilentShardTest {
             thaw.complete(null);
             assertThat(texts(consumer.get(), 1)).containsExactly("late");
         }
+    }
+
+    @Test
+    void lateShardStillDecidesAboutClientIdsAndSelectors() throws Exception {
+        var other = PlacementCase.READER.withNear("far");
+        List.of(0, 1).forEach(shard -> shards.shard(shard).credentials().put(other.secretId(), other));
+        var owner =
+                new JmsConnectionFactory("amqp://127.0.0.1:" + shards.shard(1).port() + "?jms.clientID=taken");
+        try (var holder = owner.createConnection(other.secretId(), other.secretKey())) {
+            holder.start();
+            freezeOwner();
+            try (var second = shards.shard(0).amqp("taken")) {
+                var closed = new CompletableFuture<JMSException>();
+                second.setExceptionListener(closed::complete);
+                thaw.complete(null);
+                assertThat(closed).succeedsWithin(PATIENCE);
+            }
+        }
+
+        try (var connection = shards.shard(0).core("client")) {
+            var session = connection.createSession();
+            var topic = session.createTopic("far-news");
+            session.createDurableSubscriber(topic, "slowly", "a = 1", false).close();
+        }
+        try (var connection = shards.shard(0).core("client")) {
+            var session = connection.createSession();
+            var topic = session.createTopic("far-news");
+            var isFirst = new AtomicBoolean(true);
+            shards.network = (from, to, request, deliver) -> new String(request, StandardCharsets.ISO_8859_1)
+                                    .replace("\0", "")
+                                    .contains("slowly")
+                            && isFirst.getAndSet(false)
+                    ? CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
+                            .thenCompose(late -> deliver.get())
+                    : deliver.get();
+            session.createDurableSubscriber(topic, "slowly", "a = 2", false).close();
+            assertThat(isFirst).isFalse();
+        }
+        assertThat(shards.shard(1)
+                        .server()
+                        .locateQueue("client.slowly")
+                        .getFilter()
+                        .getFilterString()
+                        .toString())
+                .isEqualTo("a = 2");
     }
 
     @Test

@@ -169,6 +169,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         var reserved = sessionQueue.isConsumer(consumer) ? 0 : sessionQueue.moving();
         return pauses.get() == 0
                 && !hasWaiting
+                && reserved < OutgoingPackets.EXACTLY_ONCE_IN_FLIGHT_MAX
                 && (ref == null || !ref.isDurable() || session.outgoing().inFlight() + reserved < inFlightMax());
     }
 
@@ -456,7 +457,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     }
 
     private void finish(Transaction tx, int packetId) throws Exception {
-        session.outgoing().finish(tx, packetId, starved.isEmpty() && !hasWaiting);
+        session.outgoing().finish(tx, packetId, starved.isEmpty() && !hasWaiting && sessionQueue.isEmpty());
         tx.commit();
         sendWaiting();
         promptStarved();

@@ -30,7 +30,7 @@ final class OutgoingPackets {
      */
     static final int IN_FLIGHT_MAX = 30_000;
 
-    private static final int EXACTLY_ONCE_IN_FLIGHT_MAX = 1000;
+    static final int EXACTLY_ONCE_IN_FLIGHT_MAX = 1000;
 
     /**
      * The maximum number of QoS 2 messages from earlier connections that can still be resent. Any others have expired
@@ -116,6 +116,7 @@ final class OutgoingPackets {
 
     private void markInterrupted(Exchange exchange) {
         exchange.wasInterrupted = true;
+        exchange.wasSkipped = false;
         interrupted
                 .computeIfAbsent(exchange.message.queueId(), id -> new HashSet<>())
                 .add(exchange);
@@ -183,7 +184,7 @@ final class OutgoingPackets {
     private Exchange begin(MessageKey key, boolean isExactlyOnce) throws Exception {
         do {
             lastId = lastId % MQTTUtil.TWO_BYTE_INT_MAX + 1;
-        } while (isInUse(lastId));
+        } while (skip(lastId));
         var exchange = new Exchange(lastId, key, isExactlyOnce);
         if (isExactlyOnce) {
             var tx = journal.begin();
@@ -197,10 +198,29 @@ final class OutgoingPackets {
         return exchange;
     }
 
-    /** A QoS 1 message that has not been resent while all other ids were used has left its queue in another way. */
-    private boolean isInUse(int packetId) {
+    /**
+     * Returns whether an id is in use. That of an interrupted QoS 1 message is skipped once: if the message is not resent while
+     * all other ids are used, it has left its queue in another way.
+     */
+    private boolean skip(int packetId) {
         var exchange = byPacketId.get(packetId);
-        return exchange != null && (exchange.isExactlyOnce || exchange.delivery != null);
+        if (exchange == null) {
+            return false;
+        }
+        var isInUse = exchange.isExactlyOnce || exchange.delivery != null || !exchange.wasSkipped;
+        exchange.wasSkipped = true;
+        return isInUse;
+    }
+
+    /** Works like {@link #store}, and includes the exchanges that began before the cluster could store them. */
+    synchronized void storeAll() throws Exception {
+        if (journal.storesQos1(session)) {
+            unstored.clear();
+            byPacketId.values().stream()
+                    .filter(exchange -> !exchange.isExactlyOnce && exchange.sharedRecord == null)
+                    .forEach(unstored::add);
+            store();
+        }
     }
 
     /** Writes the ids of all QoS 1 exchanges that have begun since the last call. */
@@ -290,7 +310,7 @@ final class OutgoingPackets {
     /**
      * Ends an exchange that is in flight.
      *
-     * @param isCaughtUp whether no message waits for the client's receive maximum
+     * @param isCaughtUp whether no message waits for the client's receive maximum, or in the session's queue
      */
     synchronized void finish(Transaction tx, int packetId, boolean isCaughtUp) throws Exception {
         var exchange = Objects.requireNonNull(byPacketId.get(packetId));
@@ -368,6 +388,7 @@ final class OutgoingPackets {
         long recordId = MqttSessionJournal.NO_RECORD;
         boolean isReleased;
         boolean wasInterrupted;
+        boolean wasSkipped;
         SharedPacketRecords.@Nullable Entry sharedRecord;
 
         @Nullable

@@ -11,6 +11,7 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
@@ -62,6 +63,7 @@ final class SessionQueueFeeder {
             consumer = opened;
             if (opened != null) {
                 opened.setStarted(true);
+                expectArrival(opened.getQueue()); // The previous connection may have just moved a message.
             }
         }
     }
@@ -78,15 +80,17 @@ final class SessionQueueFeeder {
     void collect(SubscriptionItem subscription, MqttShards shards) throws Exception {
         var from = (ServerConsumerImpl) subscription.getConsumer();
         var isRemote = from instanceof RemoteConsumer;
-        // Another shard would deliver the messages of a shared subscription to any member.
-        var isNeeded =
-                MQTTUtil.isSharedSubscription(subscription.getSubscription().topicFilter())
-                        ? !isRemote
-                        : session.isPersistent();
+        // Another shard delivers the messages of a shared subscription to any member, but deletes them with the last
+        // one.
+        var isShared =
+                MQTTUtil.isSharedSubscription(subscription.getSubscription().topicFilter());
+        var isNeeded = session.isPersistent() || (isShared && !isRemote);
         if (!isNeeded || !session.outgoing().hasUnacknowledged() || !queues.isAllowed()) {
             return;
         }
         open(true);
+        // A moved message without an exchange counts as acknowledged, also after a failover.
+        session.outgoing().storeAll();
         ending = from;
         try {
             var sent = session.outgoing().sentBy(from);
@@ -116,6 +120,12 @@ final class SessionQueueFeeder {
     @SuppressWarnings("ReferenceEquality")
     boolean isCollecting(ServerConsumer from) {
         return from == ending;
+    }
+
+    /** Returns whether the session's queue has no message, and none is on its way there. */
+    boolean isEmpty() {
+        var own = consumer;
+        return own == null || (moving.get() == 0 && own.getQueue().getMessageCount() == 0);
     }
 
     /** Returns the number of messages that have not been offered to the client yet. */
@@ -148,15 +158,19 @@ final class SessionQueueFeeder {
             from.individualAcknowledge(tx, ref.getMessageID());
             tx.commit();
         });
-        moving.incrementAndGet();
         if (sent != null) {
             collected.incrementAndGet();
         }
+        expectArrival(queue);
+        return true;
+    }
+
+    private void expectArrival(Queue queue) {
+        moving.incrementAndGet();
         // The queue's executor offers the message first.
         session.afterWrites(() -> queue.getExecutor().execute(() -> {
             moving.decrementAndGet();
             onArrival.run();
         }));
-        return true;
     }
 }

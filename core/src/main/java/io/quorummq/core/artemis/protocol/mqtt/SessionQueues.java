@@ -121,6 +121,8 @@ final class SessionQueues {
                 if (queue == null) {
                     abandoned.remove(name);
                 } else if (passOnShared(queue)) {
+                    // The deletion is in another journal, and could become durable before the copies.
+                    server.getStorageManager().waitOnOperations();
                     server.destroyQueue(name, null, false, true, true);
                 }
             } catch (Exception e) {

@@ -18,15 +18,20 @@ import static org.awaitility.Awaitility.await;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.MqttTestFixture;
 import io.quorummq.core.artemis.engine.RawMqttClient;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.extension.UnreadableItems;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -183,6 +188,79 @@ final class MqttResendTest {
     }
 
     @Test
+    void messageOfAnEndedSubscriptionIsResentEvenAfterANewerOne() throws Exception {
+        var connect = persistent(MQTT_5, "returning");
+        var member = mqtt.connect(connect);
+        leaveWithUnacknowledgedMessage(member, "overtaken", () -> {});
+        member.subscribe("$share/team/overtaken", 1);
+        member.disconnect();
+        var held = mqtt.engine
+                .server()
+                .getPostOffice()
+                .getAllBindings()
+                .filter(binding -> binding.getUniqueName().startsWith(SessionQueues.PREFIX))
+                .flatMap(binding -> Stream.ofNullable(mqtt.engine.server().locateQueue(binding.getUniqueName())))
+                .toList();
+        held.forEach(Queue::pause);
+
+        member = mqtt.connect(connect);
+        assertThat(member.takeAll("overtaken")).isEmpty();
+        member.subscribe("$share/team/overtaken", 1); // The acknowledgement has been processed.
+        held.forEach(Queue::resume);
+
+        assertThat(member.take()).isEqualTo("unacknowledged");
+    }
+
+    @Test
+    void messageThatWasSentBelowTheLevelSurvivesUnsubscribingAndARestart() throws Exception {
+        var connect = persistent(MQTT_5, "upgraded");
+        var member = mqtt.connect(connect);
+        mqtt.engine.featureLevel(FeatureLevel.MQTT_RESENDS - 1);
+        try {
+            leaveWithUnacknowledgedMessage(member, "upgraded", () -> mqtt.engine.featureLevel(Integer.MAX_VALUE));
+        } finally {
+            mqtt.engine.featureLevel(Integer.MAX_VALUE);
+        }
+
+        mqtt.engine.restart();
+
+        assertThat(mqtt.connect(connect).take()).isEqualTo("unacknowledged");
+    }
+
+    private static void leaveWithUnacknowledgedMessage(RawMqttClient member, String topic, Runnable beforeLeaving)
+            throws IOException {
+        var absent = mqtt.connect(persistent(MQTT_5, topic + "-absent"));
+        absent.subscribe("$share/team/" + topic, 1);
+        absent.disconnect();
+        member.subscribe("$share/team/" + topic, 1);
+        mqtt.connect().publish(topic, "unacknowledged");
+        member.receive();
+        beforeLeaving.run();
+        member.unsubscribe("$share/team/" + topic);
+    }
+
+    @Test
+    void idOfAnInterruptedMessageIsNotReusedWhenTheIdsWrapAround() throws Exception {
+        var server = mqtt.engine.server();
+        mqtt.subscriber("wrapped");
+        var consumer = server.getSessions().stream()
+                .flatMap(session -> session.getServerConsumers().stream())
+                .findAny()
+                .orElseThrow();
+        var journal = new MqttSessionJournal(server, needed -> true, new UnreadableItems(mqtt.clock));
+        var packets = new MqttClientSession("wrapped", server.newOperationContext(), journal).outgoing();
+        var slow = new OutgoingPackets.Delivery(consumer, 1, new OutgoingPackets.MessageKey(1, 1));
+        var next = new OutgoingPackets.Delivery(consumer, 2, new OutgoingPackets.MessageKey(2, 2));
+        var id = packets.send(slow, MqttQoS.AT_LEAST_ONCE, 10).orElseThrow().packetId();
+        packets.continueAfter(65_535);
+
+        packets.interrupt(journal.begin());
+
+        assertThat(packets.send(next, MqttQoS.AT_LEAST_ONCE, 10).orElseThrow().packetId())
+                .isNotEqualTo(id);
+    }
+
+    @Test
     void sharedQos2MessageStaysWithItsSession() throws Exception {
         checkSharedQos2(mqtt, "pinned", mqtt.engine::restart);
     }
@@ -228,6 +306,14 @@ final class MqttResendTest {
 
             checkResendAfterUnsubscribing(fixtures.get(0), "far/left", 2, () -> {});
             checkSharedQos2(fixtures.get(0), "far/pinned", () -> {});
+
+            var connect = persistent(MQTT_5, "last");
+            var last = fixtures.get(0).connect(connect);
+            last.subscribe("$share/team/far/last", 1);
+            fixtures.get(0).connect().publish("far/last", "unacknowledged");
+            last.receive();
+            last.unsubscribe("$share/team/far/last");
+            assertThat(fixtures.get(0).connect(connect).take()).isEqualTo("unacknowledged");
         }
     }
 

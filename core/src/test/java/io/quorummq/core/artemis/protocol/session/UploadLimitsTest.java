@@ -310,7 +310,7 @@ final class UploadLimitsTest {
         await().until(() -> queue.peekFirstMessage() != null);
 
         disk.leave(-65 * MB);
-        catchThrowable(() -> queue.sendMessagesToDeadLetterAddress(null));
+        var unused = catchThrowable(() -> queue.sendMessagesToDeadLetterAddress(null));
         assertThat(engine.gate("DLQ").getMessageCount()).isZero();
         disk.leave(-63 * MB);
         await().until(() -> queue.sendMessagesToDeadLetterAddress(null) == 1);

@@ -3,6 +3,7 @@ package io.quorummq.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.thread.Poller;
 import io.quorummq.mqtt.Broker.Interruption;
 import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
@@ -129,16 +130,13 @@ final class MosquittoComparisonIT {
                 "Used {} s of CPU time in {} s",
                 used.toSeconds(),
                 Duration.between(start, Instant.now()).toSeconds());
-        Thread.sleep(Math.max(
-                0,
-                Duration.between(Instant.now(), due.isBefore(end) ? due : end).toMillis()));
+        var idle = Duration.between(Instant.now(), due.isBefore(end) ? due : end);
+        Poller.SYSTEM.sleep(idle.isNegative() ? Duration.ZERO : idle);
     }
 
     private void assertNoDifference() {
         LOG.info("{}", differences.summary());
         assertThat(differences.productReport()).as(differences.summary()).isEmpty();
-        // A rare fault of Mosquitto is no fault of the product. Frequent ones suggest that the specification was
-        // misread.
         assertThat(differences.isModelConfirmed())
                 .as(differences.mosquittoReport())
                 .isTrue();

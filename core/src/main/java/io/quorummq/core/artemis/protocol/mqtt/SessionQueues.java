@@ -164,8 +164,10 @@ final class SessionQueues {
         if (!MQTTUtil.isSharedSubscription(filter)) {
             return true;
         }
-        if (origin.sent() != null) {
-            var shared = subscriptions.queue("", filter);
+        var sent = origin.sent();
+        if (sent != null) {
+            // A later subscription with the same name has another queue.
+            var shared = subscriptions.queue("", filter).filter(queue -> queue.getID() == sent.queueId());
             if (shared.isPresent()) {
                 add(message, origin, shared.get(), tx);
             }

@@ -194,13 +194,7 @@ final class MqttResendTest {
         leaveWithUnacknowledgedMessage(member, "overtaken", () -> {});
         member.subscribe("$share/team/overtaken", 1);
         member.disconnect();
-        var held = mqtt.engine
-                .server()
-                .getPostOffice()
-                .getAllBindings()
-                .filter(binding -> binding.getUniqueName().startsWith(SessionQueues.PREFIX))
-                .flatMap(binding -> Stream.ofNullable(mqtt.engine.server().locateQueue(binding.getUniqueName())))
-                .toList();
+        var held = sessionQueues();
         held.forEach(Queue::pause);
 
         member = mqtt.connect(connect);
@@ -225,6 +219,30 @@ final class MqttResendTest {
         mqtt.engine.restart();
 
         assertThat(mqtt.connect(connect).take()).isEqualTo("unacknowledged");
+    }
+
+    @Test
+    void messageOfAnEndedShareDoesNotReachANewOneOfThatName() throws Exception {
+        var leaving = mqtt.subscriber("$share/team/renewed");
+        leaving.publish("renewed", "old");
+        leaving.receive();
+        var earlier = sessionQueues();
+        leaving.unsubscribe("$share/team/renewed");
+        var member = mqtt.subscriber("$share/team/renewed");
+
+        leaving.disconnect();
+
+        await().until(() -> earlier.containsAll(sessionQueues()));
+        assertThat(member.takeAll("renewed")).isEmpty();
+    }
+
+    private static List<Queue> sessionQueues() {
+        var server = mqtt.engine.server();
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> binding.getUniqueName().startsWith(SessionQueues.PREFIX))
+                .flatMap(binding -> Stream.ofNullable(server.locateQueue(binding.getUniqueName())))
+                .toList();
     }
 
     private static void leaveWithUnacknowledgedMessage(RawMqttClient member, String topic, Runnable beforeLeaving)

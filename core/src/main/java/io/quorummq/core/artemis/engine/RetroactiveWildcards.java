@@ -125,13 +125,23 @@ final class RetroactiveWildcards implements EnginePart, SendStep, ActiveMQServer
         for (var address : addresses.values()) {
             var history = server.locateQueue(historyOf(address, queue.getRoutingType()));
             if (history != null
-                    && QueueAddress.bindingsOf(server, address).stream()
+ && (queue.getRoutingType() != RoutingType.MULTICAST || isTopic(address))
+ && QueueAddress.bindingsOf(server, address).stream()
                             .anyMatch(binding -> binding.getUniqueName().equals(queue.getName()))) {
                 try (var messages = history.browserIterator()) {
                     messages.forEachRemaining(ref -> copy(ref.getMessage(), address, queue));
                 }
             }
         }
+    }
+
+    /** The multicast history of a dead-letter or expiry queue has the messages that came from topics. */
+    private boolean isTopic(SimpleString address) {
+        var info = server.getAddressInfo(address);
+        return info != null
+                && info.getRoutingTypes().contains(RoutingType.MULTICAST)
+                && QueueAddress.targetsOf(server, address).stream()
+                        .noneMatch(binding -> binding.getBindable() instanceof Queue own && QueueAddress.isAutomatic(own));
     }
 
     private void copy(Message message, SimpleString address, Queue queue) {

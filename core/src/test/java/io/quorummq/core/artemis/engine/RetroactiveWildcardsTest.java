@@ -2,8 +2,10 @@
 package io.quorummq.core.artemis.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -19,6 +21,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
+import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.persistence.config.PersistedDivertConfiguration;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -50,6 +53,24 @@ final class RetroactiveWildcardsTest {
             assertThat(untilEnd(second)).containsExactlyInAnyOrder("news.sport b", "news.art c", "news.sport e");
             assertThat(untilEnd(all)).containsExactly("weather d", "news.sport e");
             assertThat(untilEnd(exact)).containsExactly("news.sport a", "news.sport b", "news.sport e");
+        }
+    }
+
+    @Test
+    void subscriberDoesNotGetTheHistoryOfAnExpiryQueue(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.with(home, SETTING);
+                var connection = engine.amqp()) {
+            var session = connection.createSession();
+            engine.create("ExpiryQueue", QueueAttributes.DEFAULT);
+            engine.server().createQueue(QueueConfiguration.of("absent").setAddress("news.sport").setRoutingType(RoutingType.MULTICAST));
+            publish(session, "news.sport", "a");
+            await().until(() -> engine.gate("absent").expireReferences((Filter) null) == 1);
+            await().until(() -> engine.gate("ExpiryQueue").getMessageCount() == 1);
+
+            var all = session.createConsumer(session.createTopic("#"), "label IS NOT NULL");
+            publish(session, "news.sport", "end");
+
+            assertThat(untilEnd(all)).containsExactly("news.sport a");
         }
     }
 

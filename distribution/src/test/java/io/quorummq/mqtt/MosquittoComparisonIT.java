@@ -32,7 +32,7 @@ final class MosquittoComparisonIT {
 
     private static final int MINUTES = Integer.getInteger(PROPERTY + "minutes", 3);
     private static final int NODES = Integer.getInteger(PROPERTY + "nodes", 3);
-    private static final int BATCHES_PER_ROUND = Integer.getInteger(PROPERTY + "batches", 3);
+    private static final int BATCHES_PER_ROUND = Integer.getInteger(PROPERTY + "batches", 2);
     private static final int SCENARIOS_PER_BATCH = 60;
     private static final int CPU_PERCENT = Integer.getInteger(PROPERTY + "cpu-percent", 50);
 
@@ -60,7 +60,7 @@ final class MosquittoComparisonIT {
         assertNoDifference();
     }
 
-    /** Each round has a new cluster with the next address setting, and every third one has the default settings. */
+    /** Each round has a new cluster with the next address setting. */
     @Test
     @LongGroup.Failover
     @Timeout(value = 7, unit = TimeUnit.DAYS)
@@ -68,8 +68,8 @@ final class MosquittoComparisonIT {
         var end = start.plus(Duration.ofMinutes(MINUTES));
         int round = Integer.getInteger(PROPERTY + "round", new Random(seed).nextInt(1000));
         do {
-            var unusual = AddressSetting.values().length - 1;
-            var setting = AddressSetting.values()[round % 3 == 0 ? 0 : 1 + (round - round / 3 - 1) % unusual];
+
+            var setting = AddressSetting.values()[round % AddressSetting.values().length];
             try (var product = new Product(directory.resolve("round-" + round), NODES, setting)) {
                 for (var i = 0;
                         i < BATCHES_PER_ROUND

@@ -125,8 +125,8 @@ final class RetroactiveWildcards implements EnginePart, SendStep, ActiveMQServer
         for (var address : addresses.values()) {
             var history = server.locateQueue(historyOf(address, queue.getRoutingType()));
             if (history != null
- && (queue.getRoutingType() != RoutingType.MULTICAST || isTopic(address))
- && QueueAddress.bindingsOf(server, address).stream()
+                    && (queue.getRoutingType() != RoutingType.MULTICAST || isTopic(address))
+                    && QueueAddress.bindingsOf(server, address).stream()
                             .anyMatch(binding -> binding.getUniqueName().equals(queue.getName()))) {
                 try (var messages = history.browserIterator()) {
                     messages.forEachRemaining(ref -> copy(ref.getMessage(), address, queue));
@@ -141,7 +141,8 @@ final class RetroactiveWildcards implements EnginePart, SendStep, ActiveMQServer
         return info != null
                 && info.getRoutingTypes().contains(RoutingType.MULTICAST)
                 && QueueAddress.targetsOf(server, address).stream()
-                        .noneMatch(binding -> binding.getBindable() instanceof Queue own && QueueAddress.isAutomatic(own));
+                        .noneMatch(
+                                binding -> binding.getBindable() instanceof Queue own && QueueAddress.isAutomatic(own));
     }
 
     private void copy(Message message, SimpleString address, Queue queue) {

@@ -62,7 +62,10 @@ final class RetroactiveWildcardsTest {
                 var connection = engine.amqp()) {
             var session = connection.createSession();
             engine.create("ExpiryQueue", QueueAttributes.DEFAULT);
-            engine.server().createQueue(QueueConfiguration.of("absent").setAddress("news.sport").setRoutingType(RoutingType.MULTICAST));
+            engine.server()
+                    .createQueue(QueueConfiguration.of("absent")
+                            .setAddress("news.sport")
+                            .setRoutingType(RoutingType.MULTICAST));
             publish(session, "news.sport", "a");
             await().until(() -> engine.gate("absent").expireReferences((Filter) null) == 1);
             await().until(() -> engine.gate("ExpiryQueue").getMessageCount() == 1);

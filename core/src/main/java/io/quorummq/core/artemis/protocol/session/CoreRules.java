@@ -87,10 +87,14 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         return true;
     }
 
-    /** Unless {@link TopicQueries} can tell, the application may also have called {@code createTopic} and unsubscribed. */
+    /**
+     * Unless {@link TopicQueries} can tell, the application may also have called {@code createTopic} and unsubscribed. The
+     * resource adapter queries no topic, and never unsubscribes in the session of a message-driven bean.
+     */
     @Override
     public boolean mayBeSubscribing(boolean followsTopicQuery) {
-        return followsTopicQuery && DeletionRules.isJmsSession(server, session);
+        return "inbound".equals(session.getMetaData("resource-adapter"))
+                || (followsTopicQuery && DeletionRules.isJmsSession(server, session));
     }
 
     /** The protocol itself creates no queue for a consumer, but its JMS client would have done so. */

@@ -27,10 +27,16 @@ record SessionQueueRequests(
     }
 
     QueueQueryResult query(SimpleString name) throws Exception {
+        var found = find(name);
+        closedConsumers.queried(session.names().queue(session.removePrefix(name)));
+        return found;
+    }
+
+    /** Works like {@link #query}, but does not count as a request of the client. */
+    QueueQueryResult find(SimpleString name) throws Exception {
         var names = session.names();
         var own = names.queue(session.removePrefix(name));
         session.queueRules().checkName(own);
-        closedConsumers.queried(own);
         var queue = names.resolveQueue(own);
         if (queue instanceof Hidden) {
             return names.queryHiddenQueue(own);

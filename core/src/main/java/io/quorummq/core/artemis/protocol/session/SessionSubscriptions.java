@@ -8,6 +8,8 @@ import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -45,6 +47,7 @@ public final class SessionSubscriptions {
     private final TenantSession session;
     private final SessionQueueRequests requests;
     private final TopicQueries topics;
+    private final SessionRestoration restoration;
 
     private volatile @Nullable SubscriptionRequest expected;
 
@@ -54,14 +57,22 @@ public final class SessionSubscriptions {
     /** The subscription whose deletion is held. Changed only under this object's monitor. */
     private volatile @Nullable Lookup held;
 
+    /** Until its first query, deletion or send, a restored session may continue a call that began before the reconnect. */
+    private volatile boolean isUnused = true;
+
     private record Lookup(
-            SimpleString requested, SimpleString actual, QueueQueryResult found, boolean followsTopicQuery) {}
+            SimpleString requested, SimpleString actual, QueueQueryResult found, boolean followsTopicQuery, boolean isFirst) {}
 
     SessionSubscriptions(ActiveMQServer server, TenantSession session, SessionQueueRequests requests) {
         this.server = server;
         this.session = session;
         this.requests = requests;
         this.topics = new TopicQueries(server, session);
+        this.restoration = new SessionRestoration(server, session);
+    }
+
+    SessionRestoration restoration() {
+        return restoration;
     }
 
     TopicQueries topics() {
@@ -80,6 +91,7 @@ public final class SessionSubscriptions {
     }
 
     void onBindingQuery(SimpleString address) {
+        isUnused = false;
         finishDeletion(held);
         topics.begin(address);
         last = null;
@@ -88,6 +100,9 @@ public final class SessionSubscriptions {
     /** Must not block, because it runs under the session's monitor and possibly on a network thread. */
     void onSend() {
         topics.end();
+        if (isUnused) {
+            isUnused = false;
+        }
         var subscription = held;
         if (subscription != null) {
             session.getSessionExecutor().execute(() -> finishDeletion(subscription));
@@ -116,6 +131,7 @@ public final class SessionSubscriptions {
         if (isSubscription(lookup.found()) && finishDeletionsOfOtherSessions(lookup)) {
             lookup = find(name, topic);
         }
+        isUnused = false;
         var found = lookup.found();
         last = isSubscription(found) ? lookup : null;
         var request = expected;
@@ -130,7 +146,7 @@ public final class SessionSubscriptions {
     private Lookup lookUp(SimpleString requested, SimpleString actual, @Nullable SimpleString queried)
             throws Exception {
         var found = requests.query(actual);
-        return new Lookup(requested, actual, found, queried != null && queried.equals(found.getAddress()));
+        return new Lookup(requested, actual, found, queried != null && queried.equals(found.getAddress()), isUnused);
     }
 
     /** Looks for a missing subscription under another name. */
@@ -227,7 +243,8 @@ public final class SessionSubscriptions {
 
     void delete(SimpleString name, boolean enforceSecurity) throws Exception {
         finishDeletion(held);
-        var lookup = last;
+        var lookup = isUnused && enforceSecurity ? lostQueryOf(name) : last;
+        isUnused = false;
         last = null;
         if (lookup == null || !lookup.requested().equals(name)) {
             // A query would make a core client's request look like one to unsubscribe; see ClosedConsumerTracker.
@@ -239,12 +256,34 @@ public final class SessionSubscriptions {
         }
     }
 
+    /** Repeats the query that the client may have sent before it reconnected. */
+    private @Nullable Lookup lostQueryOf(SimpleString name) throws Exception {
+        if (!(protocol() instanceof CoreRules) || !hasClientId(name)) {
+            return null;
+        }
+        for (var actual : new LinkedHashSet<>(List.of(name, otherNameOf(name)))) {
+            var lookup = new Lookup(name, actual, requests.find(actual), false, true);
+            if (lookup.found().isExists()) {
+                return isSubscription(lookup.found()) && mayBeCreatedAgain(lookup) ? lookup : null;
+            }
+        }
+        return null;
+    }
+
     private boolean mayBeCreatedAgain(Lookup lookup) throws Exception {
         return lookup.found().getFilterString() != null
                 && lookup.found().isDurable()
                 && lookup.found().getConsumerCount() == 0
                 && !(session.getRemotingConnection() instanceof DelegatedLogin)
-                && protocol().mayBeSubscribing(lookup.followsTopicQuery() && hasClientId(lookup.requested()));
+                && (protocol().mayBeSubscribing(lookup.followsTopicQuery() && hasClientId(lookup.requested()))
+                        || mayContinueAfterReconnect(lookup));
+    }
+
+    private boolean mayContinueAfterReconnect(Lookup lookup) throws InterruptedException {
+        return protocol() instanceof CoreRules
+                && (lookup.isFirst() || lookup.followsTopicQuery())
+                && hasClientId(lookup.requested())
+                && restoration.isRestored();
     }
 
     private void hold(Lookup subscription) throws Exception {

@@ -16,8 +16,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.FailoverEventType;
 import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
@@ -186,6 +189,51 @@ final class DurableSubscriptionTest {
             session.unsubscribe(name);
 
             assertThat(subscriptions()).isEmpty();
+        }
+    }
+
+    /** The ways in which a session gets the requests that resume a subscription without the query of its topic. */
+    enum Resumption {
+        RECONNECT_BEFORE_QUERY,
+        RECONNECT_BEFORE_DELETION,
+        RESOURCE_ADAPTER
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void sameSelectorKeepsTheBacklogWithoutAQueryOfTheTopic(Resumption resumption) throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+        var queue = subscriptions().get(0).getName();
+        var entry = shards.shard(0);
+        var url = "tcp://127.0.0.1:" + entry.port() + "?reconnectAttempts=-1&retryInterval=50";
+
+        try (var factory = new ActiveMQConnectionFactory(url);
+                var connection =
+                        factory.createConnection(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
+            connection.setClientID("app-" + name);
+            var session = (ActiveMQSession) connection.createSession();
+            session.createConsumer(session.createQueue("near-idle"));
+            var core = (ClientSessionInternal) session.getCoreSession();
+            if (resumption == Resumption.RESOURCE_ADAPTER) {
+                core.addMetaData("resource-adapter", "inbound");
+            } else {
+                var restored = new CountDownLatch(1);
+                core.addFailoverListener(event -> {
+                    if (event == FailoverEventType.FAILOVER_COMPLETED) {
+                        restored.countDown();
+                    }
+                });
+                var lost = entry.server().getSessionByID(core.getName()).getRemotingConnection();
+                lost.getTransportConnection().forceClose();
+                await().atMost(PATIENCE).until(() -> restored.getCount() == 0);
+            }
+            if (resumption != Resumption.RECONNECT_BEFORE_DELETION) {
+                core.queueQuery(queue);
+            }
+            core.deleteQueue(queue);
+            core.createQueue(QueueConfiguration.of(queue).setAddress(topic).setFilterString("(AMQPriority>2)"));
+
+            assertThat(subscriptions()).singleElement().returns(1L, Queue::getMessageCount);
         }
     }
 

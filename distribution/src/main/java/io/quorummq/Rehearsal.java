@@ -11,6 +11,8 @@ import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.core.socket.OpenPorts;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.PeerService;
@@ -20,6 +22,7 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.UUID;
@@ -105,6 +108,9 @@ public final class Rehearsal {
         Files.writeString(home.credentials(), "AKIDrehearsal key roles=quorummq-admin");
         Files.writeString(home.cluster(), "version=1\ncluster.id=" + cluster + "\nnode.id=n1\nnode.n1=" + peer);
         Files.writeString(home.cmqEndpoint(), "http://" + HOST + ":" + cmqPort);
+        if (!SocketOwners.isSupported()) {
+            OpenPorts.announce(home.openPorts(), List.of(URI.create("http://" + HOST + ":" + cmqPort)));
+        }
         return home;
     }
 

@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Protects connections without TLS from the other users of this machine. It trusts root, the user of this process and
  * the owner of its instance directory, who can all read the instance's secrets anyway. Like the process' own user, that
- * applies to the whole process. Only Linux names the owners of sockets, so nothing is checked elsewhere.
+ * applies to the whole process. Only Linux names the owners of sockets, so elsewhere a listener must be in {@link OpenPorts}.
  */
 public final class SocketOwners {
     private static final boolean IS_SUPPORTED = SocketTable.isAvailable();
     private static final Set<Long> INSTANCE_OWNERS = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> OPEN_PORTS = ConcurrentHashMap.newKeySet();
     private static final Set<InetSocketAddress> REFUSING = ConcurrentHashMap.newKeySet();
     private static final int REFUSING_MAX = 100;
     private static final int PROBE_MILLIS_MAX = 1000;
@@ -55,6 +56,11 @@ public final class SocketOwners {
         } catch (IOException e) {
             // The caller reports a directory that cannot be read.
         }
+    }
+
+    /** Trusts the {@link OpenPorts} of an instance directory whose key this process uses. */
+    public static void trustPortsIn(Path file) {
+        OPEN_PORTS.add(file);
     }
 
     /**
@@ -135,8 +141,11 @@ public final class SocketOwners {
      * {@link Listener#requireUnchanged} before sending. Unlike {@link #requireTrustedPeer}, this needs no response.
      */
     public static Listener requireTrustedListener(InetSocketAddress address) throws IOException {
-        if (!IS_SUPPORTED || !isLocal(address)) {
+        if (!isLocal(address)) {
             return () -> {};
+        }
+        if (!IS_SUPPORTED) {
+            return OpenPorts.requireListener(OPEN_PORTS, address);
         }
         var found = listenerAt(address);
         requireTrusted(found, address);

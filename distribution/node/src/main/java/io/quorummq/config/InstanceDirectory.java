@@ -107,6 +107,11 @@ public record InstanceDirectory(Path directory) {
         return data().resolve("cmq-endpoint");
     }
 
+    /** Returns the file with the running node's process and HTTP ports, on systems that do not name the owners of sockets. */
+    public Path openPorts() {
+        return data().resolve("open-ports");
+    }
+
     /** Returns the node's copy of the cluster's layout. */
     public Path layout() {
         return data().resolve("layout");

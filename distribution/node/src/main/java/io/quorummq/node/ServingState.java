@@ -5,6 +5,8 @@ import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.TrialMode;
+import io.quorummq.core.socket.OpenPorts;
+import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.node.monitoring.AcceptorPortChecks;
 import io.quorummq.rest.http.CmqHttpServer;
 import java.io.IOException;
@@ -50,6 +52,9 @@ final class ServingState implements NodeService {
                     "{} is true, so the REST API and the console accept logins without TLS. Publish their ports only on loopback",
                     TrialMode.VARIABLE);
         }
+        if (!SocketOwners.isSupported()) {
+            announceOpenPorts();
+        }
         announce(node.home().cmqEndpoint(), cmq.endpoints().get(0));
         isServing = true;
         LOG.info(
@@ -58,6 +63,17 @@ final class ServingState implements NodeService {
                 acceptors.stream()
                         .map(acceptor -> acceptor.host() + ":" + acceptor.port())
                         .toList());
+    }
+
+    /** The acceptors are not among them, because they close while the node has no leader. */
+    private void announceOpenPorts() {
+        var file = node.home().openPorts();
+        try {
+            OpenPorts.announce(file, cmq.endpoints());
+        } catch (IOException e) {
+            throw new ConfigurationException(
+                    "cannot write " + file + ", which CLI commands need: " + e.getMessage(), e);
+        }
     }
 
     private static void announce(Path file, Object where) {
@@ -73,7 +89,8 @@ final class ServingState implements NodeService {
     @Override
     public void close() {
         isServing = false;
-        for (var file : List.of(node.home().cmqEndpoint(), node.home().peerEndpoint())) {
+        for (var file : List.of(
+                node.home().openPorts(), node.home().cmqEndpoint(), node.home().peerEndpoint())) {
             try {
                 Files.deleteIfExists(file);
             } catch (IOException e) {

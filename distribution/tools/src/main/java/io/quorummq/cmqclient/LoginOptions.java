@@ -218,6 +218,7 @@ public final class LoginOptions {
                     + ": specify one with --home or " + HOME + ", or create one with 'quorummq create'");
         }
         SocketOwners.trustOwnerOf(home.directory());
+        SocketOwners.trustPortsIn(home.openPorts());
         return CredentialFile.open(home.credentials(), System::nanoTime).list();
     }
 

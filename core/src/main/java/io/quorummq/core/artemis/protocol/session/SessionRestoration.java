@@ -44,7 +44,9 @@ final class SessionRestoration {
     private List<Long> marks() {
         return server.getSessions(session.getConnectionID().toString()).stream()
                 .<Long>mapMulti((other, marks) -> {
-                    var mark = other instanceof TenantSession sibling ? sibling.subscriptions().restoration().markedNanos : null;
+                    var mark = other instanceof TenantSession sibling
+                            ? sibling.subscriptions().restoration().markedNanos
+                            : null;
                     if (mark != null) {
                         marks.accept(mark);
                     }

@@ -61,7 +61,11 @@ public final class SessionSubscriptions {
     private volatile boolean isUnused = true;
 
     private record Lookup(
-            SimpleString requested, SimpleString actual, QueueQueryResult found, boolean followsTopicQuery, boolean isFirst) {}
+            SimpleString requested,
+            SimpleString actual,
+            QueueQueryResult found,
+            boolean followsTopicQuery,
+            boolean isFirst) {}
 
     SessionSubscriptions(ActiveMQServer server, TenantSession session, SessionQueueRequests requests) {
         this.server = server;

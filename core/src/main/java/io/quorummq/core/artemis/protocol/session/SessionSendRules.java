@@ -49,7 +49,7 @@ record SessionSendRules(
     Optional<SimpleString> begin(
             @Nullable Transaction tx,
             @Nullable SimpleString address,
-            RoutingType routing,
+            @Nullable RoutingType routing,
             Message message,
             RoutingContext settings)
             throws Exception {
@@ -130,7 +130,7 @@ record SessionSendRules(
 
     /** Returns the address at which Artemis is to route the message, or an empty result for a half message, or a reply to another shard. */
     private Optional<SimpleString> admit(
-            @Nullable Transaction tx, @Nullable SimpleString address, RoutingType routing, Message message)
+            @Nullable Transaction tx, @Nullable SimpleString address, @Nullable RoutingType routing, Message message)
             throws Exception {
         var discarded = DiscardedBody.reasonOf(message);
         if (discarded != null) {

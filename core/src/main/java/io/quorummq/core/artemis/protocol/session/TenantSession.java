@@ -534,7 +534,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private RoutingStatus route(
             @Nullable Transaction tx,
             @Nullable SimpleString address,
-            RoutingType routing,
+            @Nullable RoutingType routing,
             Message message,
             boolean direct,
             String sender,

@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.protocol.reconnect;
 
 import io.quorummq.core.artemis.extension.SessionChannels;
+import java.util.Collections;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.Interceptor;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -15,6 +17,7 @@ import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCon
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCreateConsumerMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionForceConsumerDelivery;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionXAAfterFailedMessage;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerSessionPlugin;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
@@ -29,11 +32,19 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 public final class RestoringPackets implements Interceptor, ActiveMQServerSessionPlugin {
     private final Map<ServerSession, Expected> sessions = new ConcurrentHashMap<>();
 
+    /** The connections whose latest request for a session had the older form, which clients from 2.18 on use only to restore one. */
+    private final Map<RemotingConnection, Boolean> restoring = Collections.synchronizedMap(new WeakHashMap<>());
+
     /** The packets of a session that may still belong to its restoration. Used on its network thread. */
     private static final class Expected {
+        private final boolean isRestored;
         private int starts = 1;
         private int credits;
         private int forcedDeliveries;
+
+        Expected(boolean isRestored) {
+            this.isRestored = isRestored;
+        }
 
         boolean takes(Packet packet) {
             if (packet.getType() == PacketImpl.SESS_CREATECONSUMER) {
@@ -50,10 +61,17 @@ public final class RestoringPackets implements Interceptor, ActiveMQServerSessio
         }
     }
 
+    /** Returns whether a core client may have created the session again after a reconnect. */
+    public static boolean mayBeRestored(ActiveMQServer server, ServerSession session) {
+        return server.getBrokerSessionPlugins().stream()
+                .map(plugin -> plugin instanceof RestoringPackets packets ? packets.sessions.get(session) : null)
+                .anyMatch(expected -> expected != null && expected.isRestored);
+    }
+
     @Override
     public void afterCreateSession(ServerSession session) {
         if (session.getRemotingConnection() instanceof CoreRemotingConnection) {
-            sessions.put(session, new Expected());
+            sessions.put(session, new Expected(restoring.remove(session.getRemotingConnection()) != null));
         }
     }
 
@@ -64,6 +82,11 @@ public final class RestoringPackets implements Interceptor, ActiveMQServerSessio
 
     @Override
     public boolean intercept(Packet packet, RemotingConnection connection) {
+        if (packet.getType() == PacketImpl.CREATESESSION) {
+            restoring.put(connection, true);
+        } else if (packet.getType() == PacketImpl.CREATESESSION_V2) {
+            restoring.remove(connection);
+        }
         if (!mayRestore(packet)) {
             return true;
         }

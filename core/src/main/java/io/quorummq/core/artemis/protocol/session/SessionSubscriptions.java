@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorEquivalence;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
+import io.quorummq.core.artemis.protocol.reconnect.RestoringPackets;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
@@ -47,7 +48,6 @@ public final class SessionSubscriptions {
     private final TenantSession session;
     private final SessionQueueRequests requests;
     private final TopicQueries topics;
-    private final SessionRestoration restoration;
 
     private volatile @Nullable SubscriptionRequest expected;
 
@@ -72,11 +72,6 @@ public final class SessionSubscriptions {
         this.session = session;
         this.requests = requests;
         this.topics = new TopicQueries(server, session);
-        this.restoration = new SessionRestoration(server, session);
-    }
-
-    SessionRestoration restoration() {
-        return restoration;
     }
 
     TopicQueries topics() {
@@ -283,11 +278,11 @@ public final class SessionSubscriptions {
                         || mayContinueAfterReconnect(lookup));
     }
 
-    private boolean mayContinueAfterReconnect(Lookup lookup) throws InterruptedException {
+    private boolean mayContinueAfterReconnect(Lookup lookup) {
         return protocol() instanceof CoreRules
                 && (lookup.isFirst() || lookup.followsTopicQuery())
                 && hasClientId(lookup.requested())
-                && restoration.isRestored();
+                && RestoringPackets.mayBeRestored(server, session);
     }
 
     private void hold(Lookup subscription) throws Exception {

@@ -477,7 +477,6 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     @Override
     public void addMetaData(String key, String data) throws Exception {
         queueRules.checkClientId(key, data);
-        subscriptions.restoration().onMetaData(key);
         var tenant = names.tenant();
         super.addMetaData(
                 key,

@@ -134,6 +134,9 @@ public interface FeatureLevel {
     /** The level at which an MQTT session stores the packet ids of QoS 1 messages, and may have a queue of its own. */
     int MQTT_RESENDS = 7;
 
+    /** The level at which a slash after a backslash ends a level of an MQTT topic. */
+    int MQTT_BACKSLASHES = 7;
+
     /** The level at which a shard that looks for a name tells the other which ranges it knows. */
     int KNOWN_RANGES = 7;
 

@@ -64,7 +64,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
     }
 
     void opened(ConnectionEntry entry) {
-        var artemis = new MqttSessionAccessor(this, (MQTTConnection) entry.connection);
+        var artemis = new MqttSessionAccessor(this, (MQTTConnection) entry.connection, engine.slashes());
         link = new ConnectionState(artemis, new PacketWriter(artemis, protocol), entry);
     }
 

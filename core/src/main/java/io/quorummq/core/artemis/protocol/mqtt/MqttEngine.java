@@ -195,6 +195,10 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
         return isEscaped ? escaped : clientId;
     }
 
+    EscapedSlashes slashes() {
+        return new EscapedSlashes(context.level());
+    }
+
     MqttSessionRegistry sessions() {
         return sessions;
     }

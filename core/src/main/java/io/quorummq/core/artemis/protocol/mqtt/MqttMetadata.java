@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSession;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTVersion;
 
@@ -51,7 +50,7 @@ final class MqttMetadata {
         var header = packet.variableHeader();
         var properties = new MqttProperties();
         header.properties().listAll().forEach(properties::add);
-        addFields(metadata, message, session, properties);
+        addFields(metadata, message, artemis, properties);
         addUserProperties(metadata, properties);
         var extended = new MqttPublishMessage(
                 packet.fixedHeader(),
@@ -60,11 +59,12 @@ final class MqttMetadata {
         return PacketSize.fits(extended, artemis) ? extended : packet;
     }
 
-    private static void addFields(MessageMetadata metadata, Message message, MQTTSession session, MqttProperties to) {
+    private static void addFields(MessageMetadata metadata, Message message, MqttSessionAccessor artemis, MqttProperties to) {
         metadata.contentType().ifPresent(type -> addString(MqttPropertyType.CONTENT_TYPE, type, to));
         metadata.replyTo()
                 .filter(ReplyTo::isTopic)
-                .map(topic -> TopicFilters.topicOf(topic.address(), session.getWildcardConfiguration()))
+                .map(topic -> TopicFilters.topicOf(topic.address(), artemis.session().getWildcardConfiguration()))
+                .map(artemis.slashes()::toClient)
                 .filter(topic -> topic.indexOf(MQTTUtil.HASH) < 0 && topic.indexOf(MQTTUtil.PLUS) < 0)
                 .ifPresent(topic -> addString(MqttPropertyType.RESPONSE_TOPIC, DoubleColons.unescape(topic), to));
         var type = MqttPropertyType.CORRELATION_DATA.value();

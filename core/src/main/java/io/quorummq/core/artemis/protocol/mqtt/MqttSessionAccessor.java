@@ -26,10 +26,12 @@ final class MqttSessionAccessor {
     private final MQTTConnection connection;
     private final Actor<MqttMessage> actor;
     private final List<FailureListener> cleanup;
+    private final EscapedSlashes slashes;
 
     /** Wraps a connection that has just been created and takes over its cleanup. */
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
-    MqttSessionAccessor(MQTTProtocolHandler handler, MQTTConnection connection) {
+    MqttSessionAccessor(MQTTProtocolHandler handler, MQTTConnection connection, EscapedSlashes slashes) {
+        this.slashes = slashes;
         this.session = (MQTTSession) ArtemisFields.MQTT_SESSION.get(handler);
         this.actor = (Actor<MqttMessage>) ArtemisFields.MQTT_ACTOR.get(handler);
         this.connection = connection;
@@ -47,6 +49,10 @@ final class MqttSessionAccessor {
 
     MQTTConnection connection() {
         return connection;
+    }
+
+    EscapedSlashes slashes() {
+        return slashes;
     }
 
     MQTTSessionState state() {

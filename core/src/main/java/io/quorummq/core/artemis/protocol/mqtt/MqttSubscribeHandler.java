@@ -186,7 +186,12 @@ final class MqttSubscribeHandler {
     }
 
     /** A subscription keeps its filter, even if a queue with that name has been created since. */
-    private String resolve(String filter) throws Exception {
+    private String resolve(String requested) throws Exception {
+        // A share's name is no part of the address. The filter may be invalid, and is checked later.
+        var start = MQTTUtil.isSharedSubscription(requested)
+                ? requested.indexOf('/', MQTTUtil.SHARED_SUBSCRIPTION_PREFIX.length()) + 1
+                : 0;
+        var filter = requested.substring(0, start) + artemis.slashes().toArtemis(requested.substring(start));
         var escaped = DoubleColons.escape(filter);
         return escaped.equals(filter) || artemis.state().getSubscriptionItem(escaped) != null
                 ? escaped

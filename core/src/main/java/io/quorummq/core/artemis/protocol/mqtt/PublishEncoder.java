@@ -52,7 +52,7 @@ final class PublishEncoder {
                 : MqttQoS.valueOf(Math.min(option.qos().value(), qosOf(message)));
         var isRetained = message.containsProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY)
                 || (option.isRetainAsPublished() && message.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY));
-        var topic = DoubleColons.unescape(topicOf(message, subscription));
+        var topic = artemis.slashes().toClient(DoubleColons.unescape(topicOf(message, subscription)));
         var properties = artemis.isMqtt5() ? propertiesOf(message, subscription.getId()) : null;
         var payload = payloadOf(message);
         var packet = new MqttPublishMessage(
@@ -158,7 +158,7 @@ final class PublishEncoder {
         addString(MqttPropertyType.CONTENT_TYPE, message.getStringProperty(MQTTUtil.MQTT_CONTENT_TYPE_KEY), properties);
         var responseTopic = message.getStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY);
         if (responseTopic != null) {
-            addString(MqttPropertyType.RESPONSE_TOPIC, DoubleColons.unescape(responseTopic), properties);
+            addString(MqttPropertyType.RESPONSE_TOPIC, artemis.slashes().toClient(DoubleColons.unescape(responseTopic)), properties);
         }
         if (message.getObjectProperty(MQTTUtil.MQTT_CORRELATION_DATA_KEY) instanceof byte[] data
                 && data.length <= MQTTUtil.TWO_BYTE_INT_MAX) {

@@ -146,6 +146,9 @@ final class MqttSubscriptionTest {
             empty//a/,            empty/+/a/+,    true
             star/*,               star/+,         true
             user/corp\\name,      user/+,         true
+            drive/c\\/d,          drive/c\\/+,    true
+            share/c\\/d.e,        share/+/d.e,    true
+            exact/c\\/d,          exact/+,        false
             $app/dollar,          $app/+,         true
             $app/hidden,          +/hidden,       false
             """)
@@ -162,6 +165,16 @@ final class MqttSubscriptionTest {
             topics.add(next.variableHeader().topicName());
         }
         assertThat(topics).isEqualTo(matches ? List.of(topic, topic) : List.of());
+    }
+
+    @Test
+    void slashInAnAddressIsPercentEncodedAfterABackslash() throws Exception {
+        var subscriber = mqtt.subscriber("slash/+");
+
+        mqtt.connect().publish("slash/a\\%2Fb", "kept");
+
+        assertThat(subscriber.receive().variableHeader().topicName()).isEqualTo("slash/a\\%2Fb");
+        assertThat(mqtt.engine.server().getAddressInfo(SimpleString.of("slash.a/b"))).isNotNull();
     }
 
     @ParameterizedTest

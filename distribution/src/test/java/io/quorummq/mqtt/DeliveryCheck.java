@@ -93,7 +93,8 @@ final class DeliveryCheck {
         specification.copies().remove(copy);
         checkContent(session, copy, packet);
         var exchange = new Exchange(packet, copy);
-        exchange.mustBeResent = !specification.mayExpire(copy.message);
+        // A QoS 2 message no longer expires once it has been sent (4.3.3-7).
+        exchange.mustBeResent = exchange.qos() == 2 || !specification.mayExpire(copy.message);
         return exchange;
     }
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Generates one scenario. Each has its own taste, such as for shared subscriptions, so that rare steps meet. */
 final class ScenarioGenerator {
-    private static final List<String> LEVELS = List.of("b", "b", "b", "", "b.c", "b c", "b*", "*", "ü", "b\\c", "b\\/c", "$b");
+    private static final List<String> LEVELS =
+            List.of("b", "b", "b", "", "b.c", "b c", "b*", "*", "ü", "b\\c", "b\\/c", "$b");
     private static final int BURST_MAX = 200;
     private static final int LARGE_BYTES = 150_000;
 

@@ -83,6 +83,9 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     private long batchBytes;
     private volatile boolean hasWaiting;
 
+    /** Whether a subscription of this connection has had QoS 2. */
+    private volatile boolean hasExactlyOnce;
+
     MqttDeliveryHandler(
             ActiveMQServer server,
             MqttSessionAccessor artemis,
@@ -111,14 +114,17 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
      */
     void start() throws Exception {
         openSessionQueue();
+        sessionQueue.beginResending();
         session.outgoing().released().forEach(this::sendRelease);
         writer.afterWrites(this::resume);
     }
 
     /** Must be called after each SUBSCRIBE, before deliveries resume. */
     void openSessionQueue() throws Exception {
-        sessionQueue.open(
-                artemis.state().getSubscriptionItems().stream().anyMatch(SessionQueueFeeder::isSharedExactlyOnce));
+        var items = artemis.state().getSubscriptionItems();
+        hasExactlyOnce |=
+                items.stream().anyMatch(item -> item.getSubscription().qualityOfService() == MqttQoS.EXACTLY_ONCE);
+        sessionQueue.open(items.stream().anyMatch(SessionQueueFeeder::isSharedExactlyOnce));
     }
 
     SessionQueueFeeder sessionQueue() {
@@ -170,7 +176,14 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         return pauses.get() == 0
                 && !hasWaiting
                 && reserved < OutgoingPackets.EXACTLY_ONCE_IN_FLIGHT_MAX
-                && (ref == null || !ref.isDurable() || session.outgoing().inFlight() + reserved < inFlightMax());
+                && (ref == null
+                        || !ref.isDurable()
+                        || (session.outgoing().inFlight() + reserved < inFlightMax()
+                                && (!sessionQueue.isResending() || sessionQueue.isConsumer(consumer))))
+                && (ref == null
+                        || !hasExactlyOnce
+                        || !sessionQueue.needsKeeping(ref.getMessage(), consumer)
+                        || sessionQueue.prepareKeeping(consumer));
     }
 
     /** Leaves the other messages to the other subscribers of a queue. One is always needed, because it may have QoS 0. */
@@ -190,6 +203,9 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
             var consumer = each.next();
             each.remove();
             consumer.promptDelivery();
+        }
+        if (pauses.get() == 0) {
+            sessionQueue.checkResending();
         }
     }
 
@@ -220,7 +236,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         if (sessionQueue.isCollecting(consumer)) {
             // Any other message returns to its queue when the consumer closes.
             if (session.outgoing().qosOf(delivery.key()) != null) {
-                sessionQueue.move(RedeliveredReference.stored(ref), consumer, subscription, delivery.key());
+                sessionQueue.move(storedMessage(ref), consumer, subscription, delivery.key());
             }
             return 1;
         }
@@ -232,12 +248,25 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         var isMoved = earlierQos == null
                 && SessionQueueFeeder.isSharedExactlyOnce(subscription)
                 && PublishEncoder.qosOf(ref.getMessage()) == MqttQoS.EXACTLY_ONCE.value()
-                && sessionQueue.move(RedeliveredReference.stored(ref), consumer, subscription, null);
-        return isMoved ? 1 : send(ref, delivery, subscription, earlierQos, isRedelivery);
+                && sessionQueue.move(storedMessage(ref), consumer, subscription, null);
+        return isMoved
+                ? 1
+                : send(
+                        ref,
+                        delivery,
+                        subscription,
+                        earlierQos,
+                        isRedelivery,
+                        ref.getMessage().getExpiration());
+    }
+
+    private static Message storedMessage(MessageReference ref) {
+        return RedeliveredReference.stored(ref).getMessage();
     }
 
     private int sendFromSessionQueue(MessageReference ref, ServerConsumer consumer) throws Exception {
-        var origin = SessionQueues.Origin.of(RedeliveredReference.stored(ref).getMessage());
+        sessionQueue.checkResending();
+        var origin = SessionQueues.Origin.of(storedMessage(ref));
         var key = origin.sent() == null ? keyOf(ref, consumer) : origin.sent();
         var delivery = new OutgoingPackets.Delivery(consumer, ref.getMessageID(), key);
         if (session.outgoing().reassign(delivery)) {
@@ -248,7 +277,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
             acknowledgeUnconfirmed(ref, consumer); // The client has acknowledged the original.
             return 1;
         }
-        return send(ref, delivery, origin.subscription(), earlierQos, false);
+        return send(ref, delivery, origin.subscription(), earlierQos, false, origin.expiration());
     }
 
     private int send(
@@ -256,11 +285,12 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
             OutgoingPackets.Delivery delivery,
             SubscriptionItem subscription,
             @Nullable MqttQoS earlierQos,
-            boolean isRedelivery)
+            boolean isRedelivery,
+            long expiration)
             throws Exception {
         MqttPublishMessage packet;
         try {
-            packet = encoder.encode(ref.getMessage().toCore(), subscription, earlierQos, isRedelivery);
+            packet = encoder.encode(ref.getMessage().toCore(), subscription, earlierQos, isRedelivery, expiration);
         } catch (RuntimeException e) {
             EncodingFailures.report(e);
             return 0;
@@ -268,7 +298,10 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         // MQTT treats a message that exceeds the client's maximum packet size as delivered.
         var isDelivered = packet == null || packet.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE;
         if (packet != null) {
-            waiting.add(new PendingPublish(packet, delivery));
+            var isKept = packet.fixedHeader().qosLevel() == MqttQoS.EXACTLY_ONCE
+                    && sessionQueue.needsKeeping(storedMessage(ref), delivery.consumer())
+                    && !SessionQueueFeeder.isSharedExactlyOnce(subscription);
+            waiting.add(new PendingPublish(packet, delivery, subscription, isKept ? storedMessage(ref) : null));
             sendWaiting();
         }
         if (isDelivered) {
@@ -349,6 +382,9 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
                     .orElse(null);
             if (header == null) {
                 return false;
+            }
+            if (next.kept() != null) {
+                sessionQueue.keep(next.kept(), next.delivery(), next.subscription());
             }
             isBatched |= header.isUnstored();
             packet = new MqttPublishMessage(
@@ -470,6 +506,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     /** Discards the unsent packets. Called after the consumers have been closed. */
     synchronized void discardWaiting() {
         pause();
+        sessionQueue.close();
         waiting.forEach(unsent -> unsent.packet().release());
         waiting.clear();
         batch.forEach(MqttPublishMessage::release);
@@ -478,5 +515,10 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         subscriptions.clear();
     }
 
-    private record PendingPublish(MqttPublishMessage packet, OutgoingPackets.Delivery delivery) {}
+    /** A packet without its id, and its message if that must move to the session's queue when the exchange begins. */
+    private record PendingPublish(
+            MqttPublishMessage packet,
+            OutgoingPackets.Delivery delivery,
+            SubscriptionItem subscription,
+            @Nullable Message kept) {}
 }

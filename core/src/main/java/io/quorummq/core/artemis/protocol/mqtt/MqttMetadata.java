@@ -59,11 +59,13 @@ final class MqttMetadata {
         return PacketSize.fits(extended, artemis) ? extended : packet;
     }
 
-    private static void addFields(MessageMetadata metadata, Message message, MqttSessionAccessor artemis, MqttProperties to) {
+    private static void addFields(
+            MessageMetadata metadata, Message message, MqttSessionAccessor artemis, MqttProperties to) {
         metadata.contentType().ifPresent(type -> addString(MqttPropertyType.CONTENT_TYPE, type, to));
         metadata.replyTo()
                 .filter(ReplyTo::isTopic)
-                .map(topic -> TopicFilters.topicOf(topic.address(), artemis.session().getWildcardConfiguration()))
+                .map(topic ->
+                        TopicFilters.topicOf(topic.address(), artemis.session().getWildcardConfiguration()))
                 .map(artemis.slashes()::toClient)
                 .filter(topic -> topic.indexOf(MQTTUtil.HASH) < 0 && topic.indexOf(MQTTUtil.PLUS) < 0)
                 .ifPresent(topic -> addString(MqttPropertyType.RESPONSE_TOPIC, DoubleColons.unescape(topic), to));

@@ -148,15 +148,18 @@ final class MqttPublishHandler {
 
     static Message toMessage(MqttSessionAccessor artemis, String topic, MqttPublishMessage packet) {
         var address = SimpleString.of(
-                MQTTUtil.getCoreAddressFromMqttTopic(artemis.slashes().toArtemis(topic), artemis.session().getWildcardConfiguration()),
+                MQTTUtil.getCoreAddressFromMqttTopic(
+                        artemis.slashes().toArtemis(topic), artemis.session().getWildcardConfiguration()),
                 artemis.session().getCoreMessageObjectPools().getAddressStringSimpleStringPool());
         var message = MQTTUtil.createServerMessageFromByteBuf(artemis.session(), address, withRoom(packet));
         // Artemis' own expiration calculation overflows at 25 days.
         MqttPacketFields.interval(packet.variableHeader().properties(), MqttPropertyType.PUBLICATION_EXPIRY_INTERVAL)
                 .ifPresent(interval -> message.setExpiration(message.getTimestamp() + interval.toMillis()));
-        var response = MQTTUtil.getProperty(String.class, packet.variableHeader().properties(), MqttPropertyType.RESPONSE_TOPIC);
+        var response = MQTTUtil.getProperty(
+                String.class, packet.variableHeader().properties(), MqttPropertyType.RESPONSE_TOPIC);
         if (response != null && response.indexOf('\\') >= 0) {
-            message.putStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY, artemis.slashes().toArtemis(response));
+            message.putStringProperty(
+                    MQTTUtil.MQTT_RESPONSE_TOPIC_KEY, artemis.slashes().toArtemis(response));
         }
         MqttMetadata.exposeTraceContext(message);
         return message.setDurable(packet.fixedHeader().qosLevel() != MqttQoS.AT_MOST_ONCE);

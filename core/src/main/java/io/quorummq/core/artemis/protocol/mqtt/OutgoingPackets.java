@@ -148,6 +148,29 @@ final class OutgoingPackets {
         return sent;
     }
 
+    /** Works like {@link #sentBy} for the QoS 2 messages that have not been {@linkplain #markMoved moved}. */
+    synchronized Map<Long, MessageKey> unmovedExactlyOnce(ServerConsumer consumer) {
+        var sent = new LinkedHashMap<Long, MessageKey>();
+        for (var exchange : byPacketId.values()) {
+            var delivery = exchange.delivery;
+            if (exchange.isExactlyOnce
+                    && !exchange.isMoved
+                    && delivery != null
+                    && delivery.consumer().equals(consumer)) {
+                sent.put(delivery.messageId(), exchange.message);
+            }
+        }
+        return sent;
+    }
+
+    /** Records that a message in flight is on its way to the session's queue. */
+    synchronized void markMoved(MessageKey message) {
+        var exchange = byMessage.get(message);
+        if (exchange != null) {
+            exchange.isMoved = true;
+        }
+    }
+
     /** Returns the QoS with which a message has been sent, or null unless its exchange is unfinished. */
     synchronized @Nullable MqttQoS qosOf(MessageKey message) {
         var exchange = byMessage.get(message);
@@ -178,6 +201,7 @@ final class OutgoingPackets {
             count(exchange, 1);
         }
         exchange.delivery = delivery;
+        exchange.isMoved = false;
         return Optional.of(new Header(exchange.packetId, exchange.qos(), isRepeated, !unstored.isEmpty()));
     }
 
@@ -389,6 +413,7 @@ final class OutgoingPackets {
         boolean isReleased;
         boolean wasInterrupted;
         boolean wasSkipped;
+        boolean isMoved;
         SharedPacketRecords.@Nullable Entry sharedRecord;
 
         @Nullable

@@ -42,10 +42,15 @@ final class PublishEncoder {
      * Returns the packet, or null if it exceeds the client's maximum packet size.
      *
      * @param earlierQos the QoS of the unfinished exchange that the packet repeats, if any
+     * @param expiration the time at which the message expires, or 0
      */
     @Nullable
     MqttPublishMessage encode(
-            ICoreMessage message, SubscriptionItem subscription, @Nullable MqttQoS earlierQos, boolean isRedelivery) {
+            ICoreMessage message,
+            SubscriptionItem subscription,
+            @Nullable MqttQoS earlierQos,
+            boolean isRedelivery,
+            long expiration) {
         var option = subscription.getSubscription().option();
         var qos = earlierQos != null
                 ? earlierQos
@@ -53,7 +58,7 @@ final class PublishEncoder {
         var isRetained = message.containsProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY)
                 || (option.isRetainAsPublished() && message.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY));
         var topic = artemis.slashes().toClient(DoubleColons.unescape(topicOf(message, subscription)));
-        var properties = artemis.isMqtt5() ? propertiesOf(message, subscription.getId()) : null;
+        var properties = artemis.isMqtt5() ? propertiesOf(message, subscription.getId(), expiration) : null;
         var payload = payloadOf(message);
         var packet = new MqttPublishMessage(
                 new MqttFixedHeader(
@@ -149,7 +154,7 @@ final class PublishEncoder {
         return payload;
     }
 
-    private MqttProperties propertiesOf(Message message, @Nullable Integer subscriptionId) {
+    private MqttProperties propertiesOf(Message message, @Nullable Integer subscriptionId, long expiration) {
         var properties = new MqttProperties();
         if (message.getObjectProperty(MQTTUtil.MQTT_PAYLOAD_FORMAT_INDICATOR_KEY) instanceof Number format
                 && (format.intValue() == 0 || format.intValue() == 1)) {
@@ -158,7 +163,10 @@ final class PublishEncoder {
         addString(MqttPropertyType.CONTENT_TYPE, message.getStringProperty(MQTTUtil.MQTT_CONTENT_TYPE_KEY), properties);
         var responseTopic = message.getStringProperty(MQTTUtil.MQTT_RESPONSE_TOPIC_KEY);
         if (responseTopic != null) {
-            addString(MqttPropertyType.RESPONSE_TOPIC, artemis.slashes().toClient(DoubleColons.unescape(responseTopic)), properties);
+            addString(
+                    MqttPropertyType.RESPONSE_TOPIC,
+                    artemis.slashes().toClient(DoubleColons.unescape(responseTopic)),
+                    properties);
         }
         if (message.getObjectProperty(MQTTUtil.MQTT_CORRELATION_DATA_KEY) instanceof byte[] data
                 && data.length <= MQTTUtil.TWO_BYTE_INT_MAX) {
@@ -171,9 +179,9 @@ final class PublishEncoder {
         if (subscriptionId != null) {
             addInteger(MqttPropertyType.SUBSCRIPTION_IDENTIFIER, subscriptionId, properties);
         }
-        if (message.getExpiration() != 0) {
+        if (expiration != 0) {
             // The interval is unsigned.
-            var seconds = Math.round((message.getExpiration() - systemClock.millis()) / 1000.0);
+            var seconds = Math.round((expiration - systemClock.millis()) / 1000.0);
             var interval = (int) Math.min(Math.max(0, seconds), MQTTUtil.FOUR_BYTE_INT_MAX);
             addInteger(MqttPropertyType.PUBLICATION_EXPIRY_INTERVAL, interval, properties);
         }

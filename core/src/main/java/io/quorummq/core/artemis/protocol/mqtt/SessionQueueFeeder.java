@@ -6,11 +6,14 @@ import io.quorummq.core.artemis.feature.remote.MqttShards;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.protocol.mqtt.OutgoingPackets.MessageKey;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
-import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
@@ -35,6 +38,13 @@ final class SessionQueueFeeder {
     private volatile @Nullable ServerConsumer ending;
 
     private final AtomicInteger collected = new AtomicInteger();
+
+    /** Whether the session's queue has been requested for an expiring message, and whether that attempt has ended. */
+    private final AtomicBoolean isRequested = new AtomicBoolean();
+
+    private volatile boolean isRequestDone;
+    private volatile boolean isResending;
+    private volatile boolean isClosed;
 
     SessionQueueFeeder(
             SessionQueues queues,
@@ -68,6 +78,94 @@ final class SessionQueueFeeder {
         }
     }
 
+    void close() {
+        isClosed = true;
+    }
+
+    /** Gives the messages that earlier connections have left in the session's queue precedence, because they are older. */
+    void beginResending() {
+        isResending = consumer != null;
+    }
+
+    boolean isResending() {
+        return isResending;
+    }
+
+    /** Ends the precedence if no message waits after the queue's current delivery round, or if the queue is paused. */
+    void checkResending() {
+        var own = consumer;
+        if (isResending && own != null) {
+            var queue = own.getQueue();
+            queue.getExecutor().execute(() -> {
+                var isDone = moving.get() == 0 && queue.getMessageCount() <= queue.getDeliveringCount();
+                if (isResending && (isDone || queue.isPaused())) {
+                    isResending = false;
+                    onArrival.run();
+                }
+            });
+        }
+    }
+
+    /**
+     * Returns whether a message must be {@linkplain #keep kept} if it is sent with QoS 2. A subscriber of a queue returns its
+     * messages to that.
+     */
+    boolean needsKeeping(Message message, ServerConsumer from) {
+        return message.getExpiration() != 0
+                && session.isPersistent()
+                && from.getQueue().getRoutingType() == RoutingType.MULTICAST
+                && PublishEncoder.qosOf(message) == MqttQoS.EXACTLY_ONCE.value()
+                && queues.isAllowed();
+    }
+
+    /**
+     * Returns whether {@link #keep} can be called. Otherwise it opens the session's queue in the background, or the client must
+     * first acknowledge the earlier messages of another shard, which are not at hand. Called with a queue's lock held.
+     */
+    boolean prepareKeeping(ServerConsumer from) {
+        if (consumer == null && !isRequestDone) {
+            if (!isRequested.getAndSet(true)) {
+                queues.execute(this::openOnRequest);
+            }
+            return false;
+        }
+        return !(from instanceof RemoteConsumer)
+                || session.outgoing().unmovedExactlyOnce(from).isEmpty();
+    }
+
+    private void openOnRequest() {
+        try {
+            session.locked(() -> {
+                if (!isClosed) {
+                    open(true);
+                }
+            });
+        } catch (Exception e) {
+            LOG.debug("Failed to create the queue of an MQTT session. Its messages in flight may expire.", e);
+        }
+        isRequestDone = true;
+        onArrival.run();
+    }
+
+    /**
+     * Moves a QoS 2 message whose exchange has begun, so that it no longer expires (MQTT-4.3.3-7). The earlier ones are moved
+     * first, so that all are resent in their order.
+     */
+    void keep(Message message, OutgoingPackets.Delivery delivery, SubscriptionItem subscription) throws Exception {
+        var from = delivery.consumer();
+        var earlier = session.outgoing().unmovedExactlyOnce(from);
+        earlier.remove(delivery.messageId());
+        if (!earlier.isEmpty() && !(from instanceof RemoteConsumer)) {
+            for (var ref : from.getDeliveringMessages()) {
+                var key = earlier.get(ref.getMessageID());
+                if (key != null) {
+                    move(ref.getMessage(), from, subscription, key);
+                }
+            }
+        }
+        move(message, from, subscription, delivery.key());
+    }
+
     @SuppressWarnings("ReferenceEquality")
     boolean isConsumer(ServerConsumer other) {
         return other == consumer;
@@ -99,7 +197,7 @@ final class SessionQueueFeeder {
                 if (key != null && isRemote) {
                     from.individualCancel(ref.getMessageID(), false);
                 } else if (key != null) {
-                    move(ref, from, subscription, key);
+                    move(ref.getMessage(), from, subscription, key);
                 }
             }
             from.setStarted(true);
@@ -138,7 +236,7 @@ final class SessionQueueFeeder {
      *
      * @param sent the key of the message, if it has been sent already
      */
-    boolean move(MessageReference ref, ServerConsumer from, SubscriptionItem subscription, @Nullable MessageKey sent)
+    boolean move(Message message, ServerConsumer from, SubscriptionItem subscription, @Nullable MessageKey sent)
             throws Exception {
         var target = consumer;
         if (target == null) {
@@ -146,19 +244,24 @@ final class SessionQueueFeeder {
         }
         var queue = target.getQueue();
         var tx = new TransactionImpl(storage);
+        var origin = new SessionQueues.Origin(subscription, sent, message.getExpiration());
+        var mayExpire = sent != null && session.outgoing().qosOf(sent) != MqttQoS.EXACTLY_ONCE;
         try {
-            session.inContext(
-                    () -> queues.add(ref.getMessage(), new SessionQueues.Origin(subscription, sent), queue, tx));
+            session.inContext(() -> queues.add(message, origin, mayExpire, queue, tx));
         } catch (Exception e) {
-            LOG.debug("Failed to move message {} to queue {}", ref.getMessageID(), queue.getName(), e);
+            LOG.debug("Failed to move message {} to queue {}", message.getMessageID(), queue.getName(), e);
             session.inContext(tx::tryRollback);
             return false;
         }
-        session.inContext(() -> {
-            from.individualAcknowledge(tx, ref.getMessageID());
-            tx.commit();
-        });
+        try {
+            session.inContext(() -> from.individualAcknowledge(tx, message.getMessageID()));
+        } catch (ActiveMQIllegalStateException alreadyAcknowledged) {
+            session.inContext(tx::tryRollback);
+            return false;
+        }
+        session.inContext(tx::commit);
         if (sent != null) {
+            session.outgoing().markMoved(sent);
             collected.incrementAndGet();
         }
         expectArrival(queue);

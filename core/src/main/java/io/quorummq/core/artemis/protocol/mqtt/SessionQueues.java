@@ -7,6 +7,7 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.InternalProperties;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.protocol.mqtt.OutgoingPackets.MessageKey;
@@ -41,7 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages the internal queues for messages that belong to one MQTT session and no longer to a subscription: a QoS 2 message of
- * a shared subscription, which no other member may get, and a message that is unacknowledged when its subscription ends.
+ * a shared subscription, which no other member may get, a QoS 2 message that has been sent and so must not expire, and a
+ * message that is unacknowledged when its subscription ends.
  */
 final class SessionQueues {
     static final SimpleString PREFIX = SimpleString.of("$sys.mqtt.session.");
@@ -98,10 +100,21 @@ final class SessionQueues {
         return client.createConsumer(consumerId, name, null, 0, false, false, -1, false);
     }
 
+    /** Runs a task that may block. */
+    void execute(Runnable task) {
+        server.getThreadPool().execute(task);
+    }
+
     /** Adds a copy of a message to a queue. */
-    void add(Message message, Origin origin, Queue queue, Transaction tx) throws Exception {
+    void add(Message message, Origin origin, boolean mayExpire, Queue queue, Transaction tx) throws Exception {
         var storage = server.getStorageManager();
-        var copy = MessageCopier.copy(message, storage.generateID());
+        Message copy;
+        if (mayExpire || message.getExpiration() == 0) {
+            copy = MessageCopier.copy(message, storage.generateID());
+        } else {
+            copy = MessageCopier.copyForMove(message, storage.generateID()).setExpiration(0);
+            MessageEncoding.update(copy);
+        }
         copy.setBrokerProperty(ORIGIN, SimpleString.of(origin.encode()));
         MessageRouter.of(server).append(LargeServerMessageImpl.checkLargeMessage(copy, storage), List.of(queue), tx);
     }
@@ -169,7 +182,7 @@ final class SessionQueues {
             // A later subscription with the same name has another queue.
             var shared = subscriptions.queue("", filter).filter(queue -> queue.getID() == sent.queueId());
             if (shared.isPresent()) {
-                add(message, origin, shared.get(), tx);
+                add(message, origin, true, shared.get(), tx);
             }
             // Unless a split has taken the queue, it has ended with its last member.
             if (shared.isPresent()
@@ -187,10 +200,11 @@ final class SessionQueues {
      * Where a message in a session's queue comes from. Its encoding is stored.
      *
      * @param sent the key under which the message was sent before it was moved, or null if it was moved first
+     * @param expiration the expiration time of the original, or 0
      */
-    record Origin(SubscriptionItem subscription, @Nullable MessageKey sent) {
+    record Origin(SubscriptionItem subscription, @Nullable MessageKey sent, long expiration) {
         static Origin of(Message stored) {
-            var fields = stored.getBrokerProperty(ORIGIN).toString().split(" ", 6);
+            var fields = stored.getBrokerProperty(ORIGIN).toString().split(" ", 7);
             var option = new MqttSubscriptionOption(
                     MqttQoS.valueOf(Integer.parseInt(fields[2])),
                     false,
@@ -198,9 +212,10 @@ final class SessionQueues {
                     RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE);
             return new Origin(
                     SubscriptionItem.of(
-                            new MqttTopicSubscription(fields[5], option),
+                            new MqttTopicSubscription(fields[6], option),
                             fields[4].isEmpty() ? null : Integer.valueOf(fields[4])),
-                    fields[0].isEmpty() ? null : new MessageKey(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
+                    fields[0].isEmpty() ? null : new MessageKey(Long.parseLong(fields[0]), Long.parseLong(fields[1])),
+                    Long.parseLong(fields[5]));
         }
 
         private String encode() {
@@ -211,6 +226,7 @@ final class SessionQueues {
                     Integer.toString(option.qos().value()),
                     Boolean.toString(option.isRetainAsPublished()),
                     Objects.toString(subscription.getId(), ""),
+                    Long.toString(expiration),
                     subscription.getSubscription().topicFilter());
         }
     }

@@ -27,6 +27,7 @@ import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -278,6 +279,55 @@ final class MqttResendTest {
                 .isNotEqualTo(id);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "$share/team/"})
+    void qos2MessageDoesNotExpireOnceItIsSent(String share) throws Exception {
+        checkResendAfterExpiry(mqtt, share, "lasting" + share.length(), mqtt.engine::restart);
+    }
+
+    private static void checkResendAfterExpiry(MqttTestFixture mqtt, String share, String topic, Runnable outage)
+            throws Exception {
+        var connect = persistent(MQTT_5, topic.replace('/', '-'));
+        var client = mqtt.connect(connect);
+        client.subscribe(share + topic, 2);
+        var publisher = mqtt.connect();
+        var interval = MqttPropertyType.PUBLICATION_EXPIRY_INTERVAL;
+        var bodies = List.of("before", "expiring", "after");
+        var ids = new ArrayList<Integer>();
+        publisher.send(message(topic, 2, "before").build());
+        ids.add(idOf(client.receive()));
+        publisher.send(message(topic, 2, "expiring")
+                .messageId(2)
+                .properties(property(interval, 3))
+                .build());
+        if (topic.startsWith("far/")) {
+            // The earlier message of another shard cannot be moved, so the expiring one waits for it.
+            acknowledge(client, 2, ids.remove(0));
+            bodies = bodies.subList(1, 3);
+        }
+        ids.add(idOf(client.receive()));
+        var expiry = Instant.now().plusSeconds(3);
+        publisher.send(message(topic, 2, "after").messageId(3).build());
+        ids.add(idOf(client.receive()));
+        client.close();
+        outage.run();
+        await().until(() -> Instant.now().isAfter(expiry));
+
+        client = mqtt.connect(connect);
+        for (var i = 0; i < bodies.size(); i++) {
+            var again = client.receive();
+            assertThat(body(again)).isEqualTo(bodies.get(i));
+            assertThat(idOf(again)).isEqualTo(ids.get(i));
+            var left = again.variableHeader().properties().getProperty(interval.value());
+            assertThat(left == null ? null : left.value())
+                    .isEqualTo(bodies.get(i).equals("expiring") ? 0 : null);
+        }
+        for (var id : ids) {
+            acknowledge(client, 2, id);
+        }
+        assertThat(mqtt.connect(connect).takeAll(topic)).isEmpty();
+    }
+
     @Test
     void sharedQos2MessageStaysWithItsSession() throws Exception {
         checkSharedQos2(mqtt, "pinned", mqtt.engine::restart);
@@ -324,6 +374,7 @@ final class MqttResendTest {
 
             checkResendAfterUnsubscribing(fixtures.get(0), "far/left", 2, () -> {});
             checkSharedQos2(fixtures.get(0), "far/pinned", () -> {});
+            checkResendAfterExpiry(fixtures.get(0), "", "far/lasting", () -> {});
 
             var connect = persistent(MQTT_5, "last");
             var last = fixtures.get(0).connect(connect);

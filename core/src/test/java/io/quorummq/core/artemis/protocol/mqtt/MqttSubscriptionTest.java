@@ -174,7 +174,8 @@ final class MqttSubscriptionTest {
         mqtt.connect().publish("slash/a\\%2Fb", "kept");
 
         assertThat(subscriber.receive().variableHeader().topicName()).isEqualTo("slash/a\\%2Fb");
-        assertThat(mqtt.engine.server().getAddressInfo(SimpleString.of("slash.a/b"))).isNotNull();
+        assertThat(mqtt.engine.server().getAddressInfo(SimpleString.of("slash.a/b")))
+                .isNotNull();
     }
 
     @ParameterizedTest

@@ -32,7 +32,9 @@ final class Product implements Broker, AutoCloseable {
     /** Creates the cluster without starting it. */
     Product(Path directory, int nodes, AddressSetting setting) throws Exception {
         this.setting = setting;
-        var settings = TestCluster.in(directory).settings().withNodes(nodes);
+        // The two histories of each topic count toward the limit on queues, which follows from the heap.
+        var heap = setting == AddressSetting.RETROACTIVE ? "-Xmx768m" : "-Xmx256m";
+        var settings = TestCluster.in(directory, heap).settings().withNodes(nodes);
         // An election that the test has not caused would end connections in the middle of a step.
         var properties = new HashMap<>(settings.properties());
         if (nodes > 1) {

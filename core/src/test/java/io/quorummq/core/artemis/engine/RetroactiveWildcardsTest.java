@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.tenant.NameRange;
@@ -22,6 +24,7 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.persistence.config.PersistedDivertConfiguration;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -53,6 +56,29 @@ final class RetroactiveWildcardsTest {
             assertThat(untilEnd(second)).containsExactlyInAnyOrder("news.sport b", "news.art c", "news.sport e");
             assertThat(untilEnd(all)).containsExactly("weather d", "news.sport e");
             assertThat(untilEnd(exact)).containsExactly("news.sport a", "news.sport b", "news.sport e");
+        }
+    }
+
+    @Test
+    void subscribersGetNoUndeliverableDeadLetter(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.with(home, SETTING);
+                var connection = engine.amqp()) {
+            var session = connection.createSession();
+            var early = session.createConsumer(session.createTopic("#"), "label IS NOT NULL");
+            var message = new CoreMessage(engine.server().getStorageManager().generateID(), 100)
+                    .setAddress("news.sport")
+                    .setRoutingType(RoutingType.MULTICAST)
+                    .putStringProperty("label", "a");
+
+            var why = new Undeliverable(SimpleString.of("news.sport::gone"), "test", false, false);
+            assertThat(DeadLetters.of(engine.server()).storeUndeliverableCopy(message, why, null))
+                    .isTrue();
+            await().until(() -> engine.gate("DLQ").getMessageCount() == 1);
+            var late = session.createConsumer(session.createTopic("#"), "label IS NOT NULL");
+            publish(session, "news.sport", "end");
+
+            assertThat(untilEnd(early)).as("early").isEmpty();
+            assertThat(untilEnd(late)).as("late").isEmpty();
         }
     }
 

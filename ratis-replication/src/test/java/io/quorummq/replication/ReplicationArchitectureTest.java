@@ -14,6 +14,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.LogLimiter;
+import io.quorummq.core.socket.SocketOwners;
 import org.junit.jupiter.api.Test;
 
 final class ReplicationArchitectureTest {
@@ -84,7 +86,13 @@ final class ReplicationArchitectureTest {
                                 "io.quorummq.replication.state..",
                                 "io.quorummq.replication.snapshot..",
                                 "io.quorummq.replication.artemis..")
-                        .and(not(belongToAnyOf(ErrorKind.class, ErrorTexts.class, FeatureLevel.class)))
+                        .and(not(belongToAnyOf(
+                                ErrorKind.class,
+                                ErrorTexts.class,
+                                FeatureLevel.class,
+                                LogLimiter.class,
+                                SocketOwners.class,
+                                SocketOwners.UntrustedUserException.class)))
                         .or(resideInAnyPackage(GROUP)))
                 .check(CLASSES);
     }

@@ -60,6 +60,19 @@ final class RetroactiveWildcardsTest {
     }
 
     @Test
+    void durableWildcardSubscriptionMakesNoTopicOfADeclaredQueue(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.with(home, SETTING)) {
+            engine.server()
+                    .createQueue(QueueConfiguration.of("all").setAddress("#").setRoutingType(RoutingType.MULTICAST));
+
+            engine.restart();
+
+            assertThat(engine.server().getAddressInfo(SimpleString.of("DLQ")).getRoutingTypes())
+                    .containsExactly(RoutingType.ANYCAST);
+        }
+    }
+
+    @Test
     void subscribersGetNoUndeliverableDeadLetter(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.with(home, SETTING);
                 var connection = engine.amqp()) {

@@ -66,7 +66,9 @@ public final class DeclaredQueueReconciler {
             return;
         }
         for (var binding : bindings.getBindings()) {
-            if (binding.getBindable() instanceof Queue queue) {
+            // The bindings include the queues of matching wildcards.
+            if (binding.getBindable() instanceof Queue queue
+                    && queue.getAddress().equals(declared.getName())) {
                 declared.addRoutingType(queue.getRoutingType());
             }
         }

@@ -90,11 +90,13 @@ final class ReplicatedBrokerTest {
         try (var group = new BrokerGroup(directory, 3)) {
             var first = group.leader();
             var senders = new ArrayList<Future<Integer>>();
+            var connections = new ArrayList<Connection>();
             for (var i = 0; i < 4; i++) {
                 var name = "sender " + i;
                 var queue = i < 2 ? "plain" : EngineFixture.PAGED;
                 var connection =
                         i % 2 == 0 ? first.clients().core() : first.clients().amqp();
+                connections.add(connection);
                 senders.add(executor.submit(() -> sendUntilRejected(connection, queue, name, acknowledged)));
             }
             await().atMost(PATIENCE).until(() -> acknowledged.size() > 500);
@@ -114,6 +116,10 @@ final class ReplicatedBrokerTest {
 
             group.heal();
             await().atMost(PATIENCE).until(() -> first.engine().isEmpty());
+            // The Artemis client waits for its call timeout if a connection fails while it is being closed.
+            for (var connection : connections) {
+                connection.close();
+            }
         } finally {
             executor.shutdownNow();
         }
@@ -121,9 +127,9 @@ final class ReplicatedBrokerTest {
 
     private static int sendUntilRejected(Connection connection, String queue, String name, Set<String> acknowledged) {
         var count = 0;
-        try (connection;
-                var session = connection.createSession();
-                var producer = session.createProducer(session.createQueue(queue))) {
+        try {
+            var session = connection.createSession();
+            var producer = session.createProducer(session.createQueue(queue));
             while (true) {
                 var text = name + " message " + count;
                 producer.send(session.createTextMessage(text));

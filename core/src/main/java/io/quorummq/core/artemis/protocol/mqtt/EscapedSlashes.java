@@ -17,11 +17,20 @@ record EscapedSlashes(FeatureLevel level) {
     private static final String SLASH = "\\%2F";
 
     String toArtemis(String topic) {
-        return appliesTo(topic) ? topic.replace(SEQUENCE, END_OF_LEVEL).replace(SLASH, SEQUENCE) : topic;
+        return appliesTo(topic)
+                ? withoutLast((topic + '/').replace(SEQUENCE, END_OF_LEVEL).replace(SLASH, SEQUENCE))
+                : topic;
     }
 
     String toClient(String topic) {
-        return appliesTo(topic) ? topic.replace(SEQUENCE, SLASH).replace(END_OF_LEVEL, SEQUENCE) : topic;
+        return appliesTo(topic)
+                ? withoutLast((topic.replace(SEQUENCE, SLASH) + '/').replace(END_OF_LEVEL, SEQUENCE))
+                : topic;
+    }
+
+    /** Removes the slash that was appended to treat the last level like the others. */
+    private static String withoutLast(String topic) {
+        return topic.substring(0, topic.length() - 1);
     }
 
     private boolean appliesTo(String topic) {

@@ -149,6 +149,7 @@ final class MqttSubscriptionTest {
             drive/c\\/d,          drive/c\\/+,    true
             share/c\\/d.e,        share/+/d.e,    true
             exact/c\\/d,          exact/+,        false
+            last/c\\,             last/c\\/#,     true
             $app/dollar,          $app/+,         true
             $app/hidden,          +/hidden,       false
             """)

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -31,6 +32,10 @@ final class StompDestinations {
 
     private static final String TEMPORARY_PREFIX = "/temp-queue/";
     private static final String JMS_TEMPORARY = "temp-";
+
+    /** Artemis drops the colon if a client of STOMP 1.1 or later does not escape it. */
+    private static final Pattern TEMPORARY_ADDRESS = Pattern.compile("temp-(?:queue|topic):?//");
+
     private static final int REMOTE_NAMES_MAX = 100;
     private static final String JMS_QUEUE = "queue://";
     private static final String JMS_TOPIC = "topic://";
@@ -81,7 +86,7 @@ final class StompDestinations {
             }
             return false;
         }
-        var type = destination.startsWith(JMS_TEMPORARY + JMS_TOPIC) ? RoutingType.MULTICAST : RoutingType.ANYCAST;
+        var type = destination.startsWith(JMS_TEMPORARY + "topic") ? RoutingType.MULTICAST : RoutingType.ANYCAST;
         send.getHeadersMap().put(Stomp.Headers.Send.DESTINATION, name);
         send.getHeadersMap().put(Stomp.Headers.Send.DESTINATION_TYPE, type.name());
         return true;
@@ -89,10 +94,11 @@ final class StompDestinations {
 
     /** Returns the name in the reply address of a temporary queue or topic, or null for any other destination. */
     private static @Nullable String temporaryNameIn(String address) {
-        if (!address.startsWith(JMS_TEMPORARY + JMS_QUEUE) && !address.startsWith(JMS_TEMPORARY + JMS_TOPIC)) {
+        var temporary = TEMPORARY_ADDRESS.matcher(address);
+        if (!temporary.lookingAt()) {
             return null;
         }
-        var name = address.substring(address.indexOf("//") + 2);
+        var name = address.substring(temporary.end());
         return NameRules.isGenerated(name) ? name : null;
     }
 

@@ -15,6 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.jms.client.ActiveMQJMSContext;
+import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -187,7 +191,7 @@ final class RemoteAdministrationTest {
     }
 
     @Test
-    void deletingImportKeepsWhatTheConfigurationOrTheBrokerOwns(@TempDir Path directory) throws IOException {
+    void deletingImportKeepsWhatTheConfigurationOrTheBrokerOwns(@TempDir Path directory) throws Exception {
         try (var other = new TestNode(directory, xml -> xml)) {
             var own = new CliRunner(other);
             await().atMost(Duration.ofSeconds(30))
@@ -208,7 +212,11 @@ final class RemoteAdministrationTest {
                 jms.createConsumer(jms.createTopic("news.#"));
                 jms.createConsumer(jms.createTopic("watched"));
                 jms.createSharedConsumer(jms.createTopic("shared"), "watchers");
-                jms.createProducer().send(jms.createQueue("$sys.mqtt.retain.state"), "on");
+                ((ActiveMQSession) ((ActiveMQJMSContext) jms).getUsedSession())
+                        .getCoreSession()
+                        .createQueue(QueueConfiguration.of("$sys.mqtt.retain.state")
+                                .setRoutingType(RoutingType.ANYCAST)
+                                .setAutoCreated(true));
 
                 assertThat(own.withInput("{\"format\": 1, \"queues\": [], \"topics\": []}")
                                 .out("definitions import - --delete --yes")

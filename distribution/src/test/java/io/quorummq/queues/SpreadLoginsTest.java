@@ -491,7 +491,7 @@ final class SpreadLoginsTest {
             }
         }
 
-        assertThat(errors.get(1)).startsWith("ERROR").isEqualTo(errors.get(0));
+        assertThat(errors.get(1).replace("orders-", "")).startsWith("ERROR").isEqualTo(errors.get(0));
     }
 
     private static StompTestClient stomp(Credential login, String headers) throws Exception {

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.quorummq.core.socket.SocketOwners.UntrustedUserException;
 import io.quorummq.testing.MissingPrerequisite;
 import io.quorummq.testing.OtherUserProxy;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +19,7 @@ import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.URISyntaxException;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -164,12 +168,13 @@ final class SocketOwnersTest {
 
         public static void main(String[] arguments) throws IOException {
             var host = InetAddress.getLoopbackAddress();
+            var parent = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
             try (var own = new ServerSocket(0, 0, host)) {
                 SocketOwners.requireTrustedListener(new InetSocketAddress(host, own.getLocalPort()));
-                System.out.println("trusted");
+                parent.println("trusted");
                 SocketOwners.requireTrustedListener(new InetSocketAddress(host, Integer.parseInt(arguments[0])));
             } catch (UntrustedUserException e) {
-                System.out.println("rejected");
+                parent.println("rejected");
             }
         }
     }

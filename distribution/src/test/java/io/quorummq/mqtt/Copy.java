@@ -50,8 +50,18 @@ final class Copy {
     /** A message that is resent after a change of the subscription may mix the old and the new options. */
     boolean allows(Session session, Flags actual) {
         var allowed = recipients.getOrDefault(session, Set.of());
-        return Stream.<Function<Flags, Object>>of(Flags::qos, Flags::isRetained, Flags::subscriptionIds)
-                .allMatch(part -> allowed.stream().map(part).anyMatch(part.apply(actual)::equals));
+        return parts().allMatch(part -> allowed.stream().map(part).anyMatch(part.apply(actual)::equals));
+    }
+
+    /** Returns the number of different flags that {@link #allows} accepts. */
+    long variants(Session session) {
+        var allowed = recipients.getOrDefault(session, Set.of());
+        return parts().mapToLong(part -> allowed.stream().map(part).distinct().count())
+                .reduce(1, Math::multiplyExact);
+    }
+
+    private static Stream<Function<Flags, Object>> parts() {
+        return Stream.of(Flags::qos, Flags::isRetained, Flags::subscriptionIds);
     }
 
     /** Applies the recipients' current state. QoS 0 messages need not be kept for an absent client. */

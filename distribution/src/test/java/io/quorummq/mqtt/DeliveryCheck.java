@@ -66,7 +66,9 @@ final class DeliveryCheck {
         var candidates = specification
                 .copiesFor(session)
                 .filter(copy -> packet.carries(copy.message))
-                .sorted(Comparator.comparing(copy -> !copy.isRequired))
+                // A copy that allows more is left for a later packet, which may fit no other.
+                .sorted(Comparator.<Copy, Boolean>comparing(copy -> !copy.isRequired)
+                        .thenComparingLong(copy -> copy.variants(session)))
                 .toList();
         var match = candidates.stream()
                 .filter(copy -> copy.allows(session, packet.flags()))

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The log files and hang reports that a node gives up rather than stay closed for a full disk. The newer part of the audit log
- * is not among them, because whoever can fill the disk must not be able to erase it.
+ * is not among them, because a user who can fill the disk must not be able to erase it.
  */
 record ExpendableLogs(Path directory, Path data) {
     private static final Logger LOG = LoggerFactory.getLogger(ExpendableLogs.class);

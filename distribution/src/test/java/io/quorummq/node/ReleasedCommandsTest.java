@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** Tests that a node has every command of the released versions, with the same target, arguments and response. */
+/** Tests that a node has every command of the newest release, with the same target, arguments and response. */
 final class ReleasedCommandsTest {
     /** Release 0.5.0 takes these for false if they are missing. They served the automatic spreading of tenants. */
     private static final Set<String> REMOVED = Set.of("maySpread", "keptWhole");
@@ -52,13 +52,7 @@ final class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(
-            resources = {
-                "/old-release-files/0.3.0/node-commands.txt",
-                "/old-release-files/0.4.0/node-commands.txt",
-                "/old-release-files/0.5.0/node-commands.txt"
-            },
-            delimiter = '|')
+    @CsvFileSource(resources = "/old-release-files/0.5.0/node-commands.txt", delimiter = '|')
     void commandIsReadAndWrittenAsReleased(String name, Target target, String required, String optional) {
         var type = node.assembly().services().handlerOf(name).orElseThrow().type();
         var shortest = with(new ClusterRequest(name, Map.of()), required);
@@ -70,13 +64,7 @@ final class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(
-            resources = {
-                "/old-release-files/0.4.0/command-responses.txt",
-                "/old-release-files/0.5.0/command-responses.txt"
-            },
-            delimiter = '|',
-            quoteCharacter = '`')
+    @CsvFileSource(resources = "/old-release-files/0.5.0/command-responses.txt", delimiter = '|', quoteCharacter = '`')
     void responseIsReadAndWrittenAsReleased(String name, String released) {
         var type = node.assembly().services().handlerOf(name).orElseThrow().type();
 

@@ -30,18 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that the commands, API calls and configuration keys documented by each earlier release still work. */
-@ParameterizedClass
-@EnumSource(ReleaseFixtures.class)
+/** Tests that the commands, API calls and configuration keys documented by the newest release still work. */
 @Tag("slow")
 final class DocumentedInterfaceCompatibilityTest {
-    /** The defaults of 0.4.0 for these keys rejected input that 0.3.0 accepted. */
-    private static final Map<String, String> RAISED_LIMITS =
-            Map.of("selector-length-max", "131072", "name-words-max", "256");
-
     /** The recorded requests that the upgrade steps of 0.6.0 change, with the form that has the recorded outcome. */
     private static final Map<String, String> UPGRADE_STEPS = Map.of(
             "quorummq credential add AKIDother --secret-key=otherKey --json",
@@ -58,12 +50,6 @@ final class DocumentedInterfaceCompatibilityTest {
     private static final Pattern PROPERTY = Pattern.compile("\\$\\{quorummq[^}]+}");
     private static final Set<String> CLUSTER_STATUS =
             Set.of("quorummq cluster status --json", "quorummq status --json", "REST GET /cluster");
-
-    private final ReleaseFixtures release;
-
-    DocumentedInterfaceCompatibilityTest(ReleaseFixtures release) {
-        this.release = release;
-    }
 
     @Test
     void allOptionsAndPublicMethodsStillExist() throws Exception {
@@ -86,8 +72,7 @@ final class DocumentedInterfaceCompatibilityTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void commandsAndRequestsHaveSameOutcomes(@TempDir Path directory) throws Exception {
         // Sessions are recorded on one shard without an applied configuration, unlike the data of later releases.
-        var data = release == ReleaseFixtures.V0_1_0 ? release : ReleaseFixtures.V0_2_0;
-        try (var node = StoredCluster.withSystemClock(data, "one-node", directory)) {
+        try (var node = StoredCluster.withSystemClock(ReleaseFixtures.V0_2_0, "one-node", directory)) {
             node.awaitCurrentLevel();
             var session = node.session();
             var differences = new ArrayList<String>();
@@ -124,7 +109,7 @@ final class DocumentedInterfaceCompatibilityTest {
             var unset = settings(plugin, Map.of());
             if (!words.get(2).equals("-")) {
                 differences
-                        .assertThat(settings(plugin, Map.of(key, RAISED_LIMITS.getOrDefault(key, words.get(2)))))
+                        .assertThat(settings(plugin, Map.of(key, words.get(2))))
                         .as(line)
                         .isEqualTo(unset);
             }
@@ -181,8 +166,8 @@ final class DocumentedInterfaceCompatibilityTest {
         return List.of(line.split(" +", -1));
     }
 
-    private List<String> lines(String file) throws IOException {
-        var lines = Files.readAllLines(release.file(file));
+    private static List<String> lines(String file) throws IOException {
+        var lines = Files.readAllLines(ReleaseFixtures.newest().file(file));
         lines.removeIf(line -> line.startsWith("#"));
         return lines;
     }

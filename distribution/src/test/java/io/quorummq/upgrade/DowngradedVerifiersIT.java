@@ -17,21 +17,17 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that an earlier release does not take a verifier for the key, if a downgrade or an import gives it one. */
+/** Tests that release 0.5.0 does not take a verifier for the key, if a downgrade or an import gives it one. */
 final class DowngradedVerifiersIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String KEY = "keyOfTheApplication";
     private static final String VERIFIER = KeyVerifier.derive(KEY, KeyVerifier.Salt.generate(new SecureRandom()))
             .text();
 
-    /** The first release has no hashes, but rejects all credentials with roles, as {@link UpgradeFromLevel1IT} checks. */
-    @ParameterizedTest
-    @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
-    void releaseReadsAVerifierAsAHash(ReleaseFixtures release) throws Exception {
-        try (var old = OldRelease.classLoader(release)) {
+    @Test
+    void releaseReadsAVerifierAsAHash() throws Exception {
+        try (var old = OldRelease.classLoader(ReleaseFixtures.V0_5_0)) {
             var isHashed = old.loadClass(HashedKey.class.getName()).getMethod("isHashed", String.class);
 
             assertThat(isHashed.invoke(null, VERIFIER)).isEqualTo(true);

@@ -91,7 +91,7 @@ final class LibraryLayoutIT {
     }
 
     private static List<String> released() throws IOException {
-        return artifacts(Files.readAllLines(ReleaseFixtures.V0_4_0.file("libraries.txt")).stream()
+        return artifacts(Files.readAllLines(ReleaseFixtures.V0_5_0.file("libraries.txt")).stream()
                 .map(Path::of));
     }
 

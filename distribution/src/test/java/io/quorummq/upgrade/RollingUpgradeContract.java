@@ -2,7 +2,6 @@
 package io.quorummq.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.InstallationDirectory;
@@ -10,19 +9,16 @@ import io.quorummq.config.Port;
 import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.JsonCodec;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.localcluster.ClusterSettings;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.LocalNode;
 import io.quorummq.localcluster.NodeCommandResult;
 import io.quorummq.testing.TestSeed;
 import io.quorummq.torture.history.ClientHistory;
-import io.quorummq.torture.load.LoadProtocol;
 import io.quorummq.torture.load.LoadSettings;
 import io.quorummq.torture.load.TortureLoad;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -44,14 +40,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests a rolling upgrade with nodes of an earlier release and the current version side by side, following
+ * Tests a rolling upgrade with nodes of the newest release and the current version side by side, following
  * docs/operations/upgrades.md.
  */
 abstract class RollingUpgradeContract {
     private static final Logger LOG = LoggerFactory.getLogger(RollingUpgradeContract.class);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** The feature level of the first release whose leader has a relay port. */
-    private static final int RELAY_LEVEL = 4;
 
     private static final int BODY_LENGTH = 200;
     private static final int MESSAGES_PER_SECOND = 30;
@@ -72,8 +66,7 @@ abstract class RollingUpgradeContract {
     @TempDir
     private Path directory;
 
-    private final ReleaseFixtures release;
-    private final UpgradeWitness witness;
+    private final UsersAndWebhooks witness;
     private final Set<String> upgraded = new HashSet<>();
     private InstallationDirectory old;
     private InstallationDirectory today;
@@ -84,22 +77,17 @@ abstract class RollingUpgradeContract {
     private LocalNode n2;
     private LocalNode n3;
 
-    RollingUpgradeContract(ReleaseFixtures release) {
-        this(release, UpgradeWitness.NONE);
-    }
-
-    RollingUpgradeContract(ReleaseFixtures release, UpgradeWitness witness) {
-        this.release = release;
+    RollingUpgradeContract(UsersAndWebhooks witness) {
         this.witness = witness;
     }
 
     @BeforeEach
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void startOldNodesAndLoad() throws Exception {
-        old = OldRelease.assemble(release, directory.resolve("old"));
+        old = OldRelease.assemble(ReleaseFixtures.newest(), directory.resolve("old"));
         today = OldRelease.currentInstallation();
         var settings = ClusterSettings.plain(old, directory.resolve("nodes"))
-                .withShards(witness.shards())
+                .withShards(2)
                 // Leave the archive path empty, because each old node would otherwise write a class archive when it
                 // exits.
                 .withJavaOptions(
@@ -111,9 +99,7 @@ abstract class RollingUpgradeContract {
         n1 = cluster.nodes().get(0);
         n2 = cluster.nodes().get(1);
         n3 = cluster.nodes().get(2);
-        for (var node : cluster.nodes()) {
-            skipWarmUp(node, old);
-        }
+        cluster.setWarmUps(0);
         witness.configure(cluster);
         cluster.startAll();
         cluster.awaitStarted(PATIENCE);
@@ -141,17 +127,12 @@ abstract class RollingUpgradeContract {
     void rollingUpgradeUnderLoadWorksWithOldAndNewLeaders() throws Exception {
         install(n1, today);
         var able = levels().nodes().getOrDefault("n1", ClusterFeatureLevels.UNKNOWN);
-        var former = release.level();
+        var former = ReleaseFixtures.newest().level();
         assertThat(levels())
                 .isEqualTo(new ClusterFeatureLevels(former, Map.of("n1", able, "n2", former, "n3", former)));
         transferLeadershipTo(n1);
         check("a new leader", n1);
         check("an old follower of a new leader", n2);
-        if (former < FeatureLevel.ADDRESS_ROLES) {
-            assertThat(cluster.command(n1, "credential", "add", "restricted", "--send=orders")
-                            .err())
-                    .containsPattern("upgrade all nodes|roles have no effect");
-        }
         if (includesDowngrades()) {
             rollBackTwoNodes(former, able);
             install(n1, today);
@@ -161,14 +142,7 @@ abstract class RollingUpgradeContract {
         transferLeadershipTo(n3);
         assertThat(levels().inForce()).isEqualTo(former);
         check("a new follower of an old leader", n1);
-        if (release == ReleaseFixtures.V0_1_0) {
-            assertRejectsRequestsUnsupportedByOldLeader();
-        }
-        if (former < RELAY_LEVEL) {
-            assertUpgradedFollowerRefusesClientsOfOldLeader();
-        } else {
-            awaitAcceptsClients(n1);
-        }
+        awaitAcceptsClients(n1);
 
         install(n3, today);
         await().atMost(PATIENCE)
@@ -210,10 +184,7 @@ abstract class RollingUpgradeContract {
     }
 
     private void downgradeTooLate(int former, int able) throws Exception {
-        if (release == ReleaseFixtures.V0_1_0) {
-            assertOldVersionNoLongerStarts(n3);
-            install(cluster.awaitLeader(PATIENCE), today);
-        } else if (former < able) {
+        if (former < able) {
             install(n3, old);
             assertThat(levels())
                     .isEqualTo(new ClusterFeatureLevels(able, Map.of("n1", able, "n2", able, "n3", former)));
@@ -238,16 +209,6 @@ abstract class RollingUpgradeContract {
         awaitAcceptsClients(n2);
     }
 
-    /** A client that lists all nodes must be refused, as by an old follower, so that it moves on to the leader. */
-    private void assertUpgradedFollowerRefusesClientsOfOldLeader() {
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            assertThat(status())
-                    .containsPattern("warning: n1: refuses .* leader n3 runs a version without a relay port");
-            assertThatThrownBy(() -> connectTo(n1)).hasRootCauseInstanceOf(ConnectException.class);
-            assertThat(n1.isReady()).isTrue();
-        });
-    }
-
     private void awaitAcceptsClients(LocalNode node) {
         await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> connectTo(node));
     }
@@ -260,75 +221,20 @@ abstract class RollingUpgradeContract {
         }
     }
 
-    /**
-     * The old leader supports neither parameter and would deliver both messages immediately to the default tenant's
-     * queue.
-     */
-    private void assertRejectsRequestsUnsupportedByOldLeader() throws Exception {
-        try (var cmq = cluster.cmq(n1)) {
-            cmq.createQueue("misread", Map.of()).join();
-            var sends = Map.of("transaction", "1", "tenant", "acme").entrySet().stream()
-                    .map(known -> cmq.call(
-                            "SendMessage",
-                            Map.of("queueName", "misread", "msgBody", "x", known.getKey(), known.getValue())))
-                    .toList();
-
-            assertThat(sends)
-                    .allSatisfy(send -> assertThatThrownBy(send::join).hasMessageContaining("nothing was done"));
-            assertThat(cmq.callAndWait("GetQueueAttributes", Map.of("queueName", "misread"))
-                            .number("activeMsgNum"))
-                    .isZero();
-        }
-    }
-
-    /** The first release cannot read the roles that every user has now. */
-    private void assertOldVersionNoLongerStarts(LocalNode node) throws Exception {
-        disturb("install", () -> {
-            stop(node);
-            start(node, old);
-            assertThat(node.awaitExit(PATIENCE)).isEqualTo(2);
-            assertThat(node.recentOutput()).contains("a credential is two words");
-            start(node, today);
-        });
-    }
-
-    private void stop(LocalNode node) throws Exception {
-        node.terminate();
-        assertThat(node.awaitExit(PATIENCE)).as(node::recentOutput).isZero();
-    }
-
-    private void start(LocalNode node, InstallationDirectory version) throws Exception {
-        name(version, node.home().resolve("bin/quorummq"));
-        skipWarmUp(node, version);
-        node.start();
-    }
-
     /** Stops the node, switches it to another version, and starts it again. */
     private void install(LocalNode node, InstallationDirectory version) throws Exception {
         LOG.info("{} becomes {}", node, version.equals(old) ? "old" : "new");
         disturb("install", () -> {
-            stop(node);
-            start(node, version);
+            node.terminate();
+            assertThat(node.awaitExit(PATIENCE)).as(node::recentOutput).isZero();
+            name(version, node.home().resolve("bin/quorummq"));
+            node.start();
         });
         if (version.equals(today)) {
             upgraded.add(node.label());
         } else {
             upgraded.remove(node.label());
         }
-    }
-
-    /**
-     * Disables the warm-up, which takes seconds of CPU time at each start. The first release has no warm-up and rejects
-     * the key.
-     */
-    private void skipWarmUp(LocalNode node, InstallationDirectory version) throws IOException {
-        var knowsKey = version.equals(today) || release != ReleaseFixtures.V0_1_0;
-        var file = node.home().resolve("etc/broker.xml");
-        var plugin = "ReplicationPlugin\">";
-        var configured = plugin + "<property key=\"rehearsals\" value=\"0\"/>";
-        Files.writeString(
-                file,
-                Files.readString(file).replace(configured, plugin).replace(plugin, knowsKey ? configured : plugin));
     }
 
     /** Points the launcher script of an instance at the given installation. */
@@ -359,14 +265,8 @@ abstract class RollingUpgradeContract {
     /** Applies a disruption and returns once the cluster is healthy again and serves every protocol. */
     private void disturb(String what, Disturbance disturbance) throws Exception {
         load.faultStarted(what);
-        // A leader of the first release can confirm an OpenWire commit that it has rolled back while stopping its
-        // engine.
-        var isLeaderOld = release == ReleaseFixtures.V0_1_0
-                && !upgraded.contains(cluster.awaitLeader(PATIENCE).label());
-        history.distrustDeletesOf(client -> isLeaderOld && client.startsWith(LoadProtocol.OPENWIRE.label()));
         disturbance.apply();
         cluster.awaitHealthy(PATIENCE);
-        history.distrustDeletesOf(client -> false);
         var whole = System.nanoTime();
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(load.everyProtocolServedSince(whole))

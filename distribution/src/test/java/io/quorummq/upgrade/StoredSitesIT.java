@@ -98,10 +98,12 @@ final class StoredSitesIT {
         }
     }
 
-    /** A standby is upgraded before its primary, so the two versions have to work together. */
+    /** A standby is upgraded before its primary, so it has to work with the newest release. Older sites are upgraded together. */
     @Test
-    void upgradedStandbyFollowsOldPrimaryAndSwitchesOver() throws Exception {
-        var primary = nodes.start(OldRelease.assemble(release, directory.resolve("old")), "primary");
+    void upgradedStandbyFollowsItsPrimaryAndSwitchesOver() throws Exception {
+        var version =
+                release == ReleaseFixtures.newest() ? OldRelease.assemble(release, directory.resolve("old")) : current;
+        var primary = nodes.start(version, "primary");
         var standby = nodes.start(current, "standby");
         nodes.awaitSuccess(primary, "queue", "show", "timeline");
         nodes.assertSucceeds(primary, "send", "timeline", "new");

@@ -7,6 +7,6 @@ import io.quorummq.testing.LongGroup;
 @LongGroup.Upgrade
 final class UpgradeAndDowngradeIT extends RollingUpgradeContract {
     UpgradeAndDowngradeIT() {
-        super(ReleaseFixtures.newest(), new UsersAndWebhooks(false));
+        super(new UsersAndWebhooks(false));
     }
 }

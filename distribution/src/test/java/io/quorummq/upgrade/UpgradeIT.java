@@ -4,7 +4,7 @@ package io.quorummq.upgrade;
 /** Tests a rolling upgrade from the newest release, with two shards and the default configuration. */
 final class UpgradeIT extends RollingUpgradeContract {
     UpgradeIT() {
-        super(ReleaseFixtures.newest(), new UsersAndWebhooks(false));
+        super(new UsersAndWebhooks(false));
     }
 
     @Override

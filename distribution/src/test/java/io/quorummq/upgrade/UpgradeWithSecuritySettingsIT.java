@@ -7,6 +7,6 @@ import io.quorummq.testing.LongGroup;
 @LongGroup.Upgrade
 final class UpgradeWithSecuritySettingsIT extends RollingUpgradeContract {
     UpgradeWithSecuritySettingsIT() {
-        super(ReleaseFixtures.newest(), new UsersAndWebhooks(true));
+        super(new UsersAndWebhooks(true));
     }
 }

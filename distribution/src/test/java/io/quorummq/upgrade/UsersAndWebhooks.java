@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Checks that an upgrade changes nobody's {@linkplain AccessTable access}, and that the webhooks of restricted users get
  * every confirmed message. The tenant "team" is on a second shard, and each shard has a topic that is in use throughout.
  */
-final class UsersAndWebhooks implements UpgradeWitness {
+final class UsersAndWebhooks {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final long PUBLISH_PERIOD_MILLIS = 200;
     private static final List<String> TENANTS = List.of("default", "team");
@@ -43,13 +43,8 @@ final class UsersAndWebhooks implements UpgradeWitness {
         this.hasSettings = hasSettings;
     }
 
-    @Override
-    public int shards() {
-        return 2;
-    }
-
-    @Override
-    public void configure(LocalCluster cluster) throws IOException {
+    /** Is called before the first start of the nodes. */
+    void configure(LocalCluster cluster) throws IOException {
         cluster.disableLeaderBalancing();
         for (var node : cluster.nodes()) {
             Files.write(
@@ -67,8 +62,8 @@ final class UsersAndWebhooks implements UpgradeWitness {
         }
     }
 
-    @Override
-    public void start(LocalCluster cluster) throws Exception {
+    /** Is called while all nodes run the old release. */
+    void start(LocalCluster cluster) throws Exception {
         administrator = cluster.access().credential();
         var nodes = cluster.nodes().stream().map(NodeEndpoints::of).toList();
         var node = NodeEndpoints.of(cluster.awaitLeader(PATIENCE));
@@ -138,8 +133,8 @@ final class UsersAndWebhooks implements UpgradeWitness {
         }
     }
 
-    @Override
-    public void check(String description, LocalNode node, boolean isUpgraded) throws Exception {
+    /** Is called while the cluster is healthy. The description says what the node is at this stage. */
+    void check(String description, LocalNode node, boolean isUpgraded) throws Exception {
         var released = hasSettings ? AccessTable.WITH_SETTINGS : AccessTable.WITHOUT_SETTINGS;
         AccessTable.measure(NodeEndpoints.of(node), administrator)
                 .assertEquals(
@@ -165,8 +160,7 @@ final class UsersAndWebhooks implements UpgradeWitness {
         });
     }
 
-    @Override
-    public void stopLoad() throws InterruptedException {
+    void stopLoad() throws InterruptedException {
         publisher.shutdown();
         assertThat(publisher.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
@@ -174,8 +168,7 @@ final class UsersAndWebhooks implements UpgradeWitness {
         awaitPushes("the upgrade complete");
     }
 
-    @Override
-    public void close() {
+    void close() {
         publisher.shutdownNow();
         endpoint.close();
     }

@@ -8,6 +8,9 @@ package io.quorummq.core;
  */
 @FunctionalInterface
 public interface FeatureLevel {
+    /** The level of release 0.5.0. Older data is raised to it when it is opened, and no node joins a cluster that runs below it. */
+    int OLDEST = 6;
+
     /** The level at which credentials may have roles and a second key. */
     int ROLES = 2;
 

@@ -27,6 +27,7 @@ import io.quorummq.control.membership.LocalNodeIdentity;
 import io.quorummq.control.metadata.ClusterCredentials;
 import io.quorummq.control.metadata.DataShardLevels;
 import io.quorummq.control.metadata.FeatureLevelMonitor;
+import io.quorummq.control.metadata.OldNodeCheck;
 import io.quorummq.control.outbox.OutboxCommandHandler;
 import io.quorummq.control.outbox.PeerShardTransport;
 import io.quorummq.control.outbox.RemoteConsumerService;
@@ -213,6 +214,7 @@ final class NodeAssembly {
     private List<NodeService> replication() {
         var ports = shared.ports();
         return List.of(
+                shared.oldNodes(),
                 NodeService.starting(serving::announcePeerPort),
                 shared.identity(),
                 ports,
@@ -355,6 +357,7 @@ final class NodeAssembly {
                 new PeerShardTransport(shards, metadata.layout(), metadata.level(), peers),
                 pusher,
                 disk,
+                new OldNodeCheck(node.cluster().others(), peers, metadata.level()::current, HaltHandler.process()),
                 this::site);
     }
 

@@ -5,6 +5,7 @@ import io.quorummq.control.layout.AutoSplitState;
 import io.quorummq.control.layout.PlacementPolicy;
 import io.quorummq.control.membership.LocalNodeIdentity;
 import io.quorummq.control.metadata.LeaderInitializer;
+import io.quorummq.control.metadata.OldNodeCheck;
 import io.quorummq.control.outbox.PeerShardTransport;
 import io.quorummq.control.placement.tenant.TenantCreationTimes;
 import io.quorummq.control.recovery.RestorePause;
@@ -61,6 +62,7 @@ final class ShardReplica implements ManagedReplica {
             PeerShardTransport transport,
             Pusher pusher,
             DiskSpaceMonitor disk,
+            OldNodeCheck oldNodes,
             Supplier<PrimarySite> site) {}
 
     ShardReplica(int number, PeerPort port, NodeResources node, NodeComponents shared) {
@@ -158,8 +160,9 @@ final class ShardReplica implements ManagedReplica {
 
     /** Creates, but does not start, the broker for a new leadership term. */
     private ActiveBroker broker(LeaderFiles files) throws Exception {
+        shared.oldNodes().requireNoOldNodes();
         heap.check(files);
-        WriteGapRecorder.recordNewLeader(files, shard, featureLevel());
+        WriteGapRecorder.recordNewLeader(files, shard, shared.metadata().level());
         shared.ports().router().update(); // Makes the gateway open its ports, if it has not yet.
         shared.ports().acceptors().requireUsable();
         if (shard.number() == 0) {
@@ -176,7 +179,9 @@ final class ShardReplica implements ManagedReplica {
                                 files,
                                 shard.id().groupId(),
                                 node.home().data(),
-                                new ShardHistory(shared.shards(), featureLevel())
+                                new ShardHistory(
+                                                shared.shards(),
+                                                shared.metadata().level())
                                         .firstStorageId(
                                                 files, shard, node.wall().instant()))
                         .fullWhile(
@@ -185,11 +190,12 @@ final class ShardReplica implements ManagedReplica {
                 shared.metadata().credentials(),
                 shard.queueClock(),
                 node.random(),
-                featureLevel());
+                shared.metadata().level());
         broker.use(node.plugins().all());
         broker.serveBehind(shared.ports().gateway(), shard.number());
         shared.transport().connect(broker, shard.number(), files);
-        broker.lastLoss(ShardHistory.lastLoss(files, shard.cluster(), featureLevel()));
+        broker.lastLoss(
+                ShardHistory.lastLoss(files, shard.cluster(), shared.metadata().level()));
         broker.currentTenants(TenantCreationTimes.expectedOn(shard.number(), files, shared.shards()));
         RestorePause.apply(shard.number(), files, broker);
         broker.pushTo(shared.pusher().withClock(shard.queueClock()));
@@ -210,12 +216,6 @@ final class ShardReplica implements ManagedReplica {
         }
         var level = shared.metadata().initializer().prepare(files);
         shared.metadata().permissions().beforeEngineStart(files, level);
-    }
-
-    /** A data shard exists only at the level that has shards, whatever this node's replica of shard 0 has applied. */
-    private FeatureLevel featureLevel() {
-        var level = shared.metadata().level();
-        return shard.number() == 0 ? level : level.atLeast(FeatureLevel.SHARDS);
     }
 
     /** Returns the tasks that must run periodically. */

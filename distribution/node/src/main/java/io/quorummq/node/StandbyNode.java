@@ -4,6 +4,7 @@ package io.quorummq.node;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.InstanceDirectoryLock;
 import io.quorummq.control.site.SiteClient;
+import io.quorummq.control.site.SiteSurvey;
 import io.quorummq.control.site.StandbyRole;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -39,6 +40,9 @@ public final class StandbyNode implements AutoCloseable {
             files = new SiteFiles(home);
             var client = files.connect(Runnable::run);
             closers.push(client::close);
+            SiteSurvey.take(files, client).oldNodeObstacle().ifPresent(obstacle -> {
+                throw new ConfigurationException("this node cannot follow its primary, because " + obstacle);
+            });
             var follower = new StandbyFollower(files, client);
             closers.push(follower::close);
             var admin = new StandbyAdmin(home, follower.metadata(), wall, random);

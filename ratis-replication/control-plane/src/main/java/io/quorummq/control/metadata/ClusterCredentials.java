@@ -131,7 +131,7 @@ public final class ClusterCredentials implements Credentials {
      * Imports the users of an Artemis instance. This happens only once per cluster; afterwards they are ordinary
      * credentials.
      *
-     * @param userFiles the names of the files to record as imported; empty if the feature level does not allow it
+     * @param userFiles the names of the files to record as imported
      * @return whether any users were imported
      */
     synchronized boolean importUsers(List<Credential> users, List<String> userFiles) {
@@ -299,7 +299,7 @@ public final class ClusterCredentials implements Credentials {
 
     private ImplicitAccess currentRules() {
         var hasSubstitute = files.text(ClusterFiles.CONFIGURATION)
-                .filter(text -> LastLeaderRecord.of(text).foundingLevel() < FeatureLevel.FOUNDING_LEVEL)
+                .filter(text -> LastLeaderRecord.of(text).foundingLevel() < FeatureLevel.OLDEST)
                 .isPresent();
         return new ImplicitAccess(enforcesRoles.getAsBoolean(), hasSubstitute);
     }
@@ -322,11 +322,7 @@ public final class ClusterCredentials implements Credentials {
     }
 
     private void updateLocalCopy() {
-        // The node can still go back to the first release, which rejects a file with roles.
-        var hasNoRoles = files.text(ClusterFiles.CONFIGURATION)
-                .filter(last -> LastLeaderRecord.of(last).level() < FeatureLevel.ROLES)
-                .isPresent();
-        var text = hasNoRoles ? stored : book.text();
+        var text = book.text();
         try {
             if (!copy.read().equals(Optional.of(text))) {
                 copy.write(text);

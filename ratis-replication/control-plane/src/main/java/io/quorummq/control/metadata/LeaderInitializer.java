@@ -69,7 +69,7 @@ public final class LeaderInitializer implements NodeService {
         if (isFirst && level >= FeatureLevel.NAMED_ACCESS) {
             credentials.beginWithNamedAccess();
         }
-        if (importUsers(level) || isFirst) {
+        if (credentials.importUsers(users.credentials(), users.files()) || isFirst) {
             if (level >= FeatureLevel.KEY_VERIFIERS) {
                 credentials.hashKeys();
             }
@@ -82,7 +82,7 @@ public final class LeaderInitializer implements NodeService {
 
     /** Works like {@link #prepare} for a shard other than shard 0, which has no credentials. */
     public void prepareDataShard(LeaderFiles files) throws IOException {
-        recordLeader(files, FeatureLevel.SHARDS);
+        recordLeader(files, FeatureLevel.OLDEST);
     }
 
     /** Returns whether the files of shard 0 belong to a cluster that has never had a leader. */
@@ -90,7 +90,7 @@ public final class LeaderInitializer implements NodeService {
         return files.find(ClusterFiles.CONFIGURATION).isEmpty();
     }
 
-    /** Checks the record of the last leader, replaces it with this node's, and returns the shard's feature level. */
+    /** Checks the record of the last leader, replaces it with this node's, and returns the shard's feature level, raised if it is too old. */
     private int recordLeader(LeaderFiles files, int firstLevel) throws IOException {
         var last = readRecord(files);
         last.ifPresent(this::requireKnownLevel);
@@ -99,24 +99,15 @@ public final class LeaderInitializer implements NodeService {
         var mine = new LastLeaderRecord(
                 self,
                 fingerprint.get(),
-                last.map(LastLeaderRecord::level).orElse(firstLevel),
-                last.map(LastLeaderRecord::foundingLevel)
-                        .orElse(firstLevel >= FeatureLevel.FOUNDING_LEVEL ? firstLevel : 0));
+                Math.max(FeatureLevel.OLDEST, last.map(LastLeaderRecord::level).orElse(firstLevel)),
+                last.map(LastLeaderRecord::foundingLevel).orElse(firstLevel));
+        last.filter(old -> old.level() < mine.level())
+                .ifPresent(old ->
+                        LOG.info("Raising the data of a shard from feature level {} to {}", old.level(), mine.level()));
         if (!last.equals(Optional.of(mine))) {
             BackgroundTasks.logFailure(write(files, mine), "recording the current leader in the replicated files");
         }
         return mine.level();
-    }
-
-    /** Imports the Artemis users and returns whether this added credentials that are not replicated yet. */
-    private boolean importUsers(int level) {
-        if (level < FeatureLevel.ROLES && !users.credentials().isEmpty()) {
-            LOG.warn("The users in artemis-users.properties have roles, which older nodes cannot read;"
-                    + " they will be imported by the first leader elected after all nodes are upgraded");
-            return false;
-        }
-        return credentials.importUsers(
-                users.credentials(), level >= FeatureLevel.EXTERNAL_LOGINS ? users.files() : List.of());
     }
 
     /** Raises the feature level. The future completes once the new level is in effect. */

@@ -39,12 +39,12 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
 
     @Override
     public boolean allows(int needed) {
-        return needed <= inForce || needed <= current();
+        return needed <= Math.max(OLDEST, inForce) || needed <= current();
     }
 
     /**
-     * Returns the current level according to this replica. This is an in-memory lookup unless the replicated record has
-     * changed.
+     * Returns the level in this replica, which is below {@link #OLDEST} until a leader has opened the data. This is an in-memory
+     * lookup unless the replicated record has changed.
      */
     public int current() {
         var now = files.version(ClusterFiles.CONFIGURATION);
@@ -59,10 +59,5 @@ public final class ReplicatedFeatureLevel implements FeatureLevel {
             inForce = Math.max(inForce, last.level());
             read = version;
         });
-    }
-
-    /** Returns a view for a caller that knows of a level which this node's replica may not have applied yet. */
-    public FeatureLevel atLeast(int known) {
-        return needed -> needed <= known || allows(needed);
     }
 }

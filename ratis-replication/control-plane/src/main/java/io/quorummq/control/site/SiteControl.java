@@ -154,6 +154,10 @@ public final class SiteControl implements AutoCloseable {
     }
 
     private void checkBeforeSeal(SiteSurvey survey, List<NodeEntry> nodes) throws IOException, InterruptedException {
+        var obstacle = survey.oldNodeObstacle();
+        if (obstacle.isPresent()) {
+            throw new IOException(obstacle.get());
+        }
         requireCaughtUp(nodes);
         for (var node : nodes) {
             ask(node, SiteCommand.LONG_CHECK, SiteCommand.Check.WITH_DATA);
@@ -162,11 +166,6 @@ public final class SiteControl implements AutoCloseable {
         var checked = surveyThisSite();
         requireCaughtUp(
                 checked.stream().filter(node -> labels.contains(node.node())).toList());
-        if (survey.remote().stream()
-                .anyMatch(node -> node.is(status -> status.details().isEmpty()))) {
-            progress.accept(
-                    "Warning: the primary runs release 0.4.0, which cannot return to its files if this site fails to start");
-        }
         SiteStatus.servicesOnlyOn(SiteSurvey.statusesOf(survey.remote()), SiteSurvey.statusesOf(checked))
                 .forEach(
                         service -> progress.accept("Warning: the primary has " + service + ", but this site does not"));

@@ -34,7 +34,7 @@ public record SiteSurvey(List<NodeEntry> local, List<NodeEntry> remote) {
     }
 
     /** Asks all nodes, which takes a few seconds at most. */
-    static SiteSurvey take(SiteStorage files, SiteClient client) {
+    public static SiteSurvey take(SiteStorage files, SiteClient client) {
         var local = ask(files.site(), client);
         var remote = ask(files.state().other(), client);
         return new SiteSurvey(client.join(local), client.join(remote));
@@ -70,6 +70,17 @@ public record SiteSurvey(List<NodeEntry> local, List<NodeEntry> remote) {
 
     static List<SiteStatus> statusesOf(List<NodeEntry> nodes) {
         return nodes.stream().flatMap(node -> node.status().stream()).toList();
+    }
+
+    /** Returns why this version cannot be a standby beside the nodes that have responded, if one of them is too old. */
+    public Optional<String> oldNodeObstacle() {
+        return statuses().stream()
+                .filter(status -> status.details().isEmpty())
+                .findFirst()
+                .map(old -> "node " + old.node() + " of cluster "
+                        + ClusterIds.shortForm(old.site().cluster())
+                        + " runs a release before 0.5.0. Upgrade both sites to 0.5.0 first. Or make a backup, stop all nodes of"
+                        + " both sites, and start them all with this version");
     }
 
     int newestGeneration() {

@@ -127,17 +127,6 @@ final class ClusterCredentialsTest {
     }
 
     @Test
-    void localCopyHasNoRolesWhileTheFirstReleaseCanReturn() throws IOException {
-        var text = "old key\n";
-        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1).text()))
-                .join();
-        files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)).join();
-
-        assertThat(credentials.find("old").orElseThrow().isAdministrator()).isTrue();
-        assertThat(directory.resolve("credential")).hasContent(text);
-    }
-
-    @Test
     void importsUsersWithoutReplacingExistingCredentials() throws IOException {
         becomeLeader(ADMIN, ORDERS);
 
@@ -198,16 +187,13 @@ final class ClusterCredentialsTest {
     }
 
     @Test
-    void defersImportUntilFeatureLevelSupportsRoles() throws IOException {
+    void importsUsersIntoTheDataOfTheFirstRelease() throws IOException {
         hasSettings = true;
         files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1).text()))
                 .join();
-        becomeLeader(ADMIN);
-        assertThat(credentials.find("admin")).isEmpty();
 
-        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 2).text()))
-                .join();
         becomeLeader(ADMIN);
+
         assertThat(credentials.find("admin")).contains(ADMIN);
     }
 

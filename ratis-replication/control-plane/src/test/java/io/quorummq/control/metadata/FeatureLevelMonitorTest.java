@@ -10,6 +10,7 @@ import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.WarmupLeadership;
@@ -25,11 +26,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the feature level in the replicated files is raised and preserved across leaders. */
 final class FeatureLevelMonitorTest {
     private static final BrokerConfigFingerprint BEHAVIOUR = new BrokerConfigFingerprint("0123", 10L << 20);
-    private static final int NEW = 2;
+    private static final int OLD = FeatureLevel.OLDEST;
+    private static final int NEW = OLD + 1;
 
     @TempDir
     private Path directory;
@@ -59,7 +63,7 @@ final class FeatureLevelMonitorTest {
         dataShard = replica("unknown", "does not answer", ClusterFeatureLevels.UNKNOWN);
         var watch = watch("n1", Optional.of(leader("n1")));
 
-        nodes = List.of(NEW, 1);
+        nodes = List.of(NEW, OLD);
         assertThat(watch.isSupported(NEW)).isCompletedWithValue(false);
         nodes = List.of(NEW, NEW);
         assertThat(watch.isSupported(NEW)).isCompletedWithValue(true);
@@ -77,15 +81,32 @@ final class FeatureLevelMonitorTest {
         assertThat(level.allows(NEW)).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void oldDataIsRaisedToTheOldestLevelAndNoFurther(boolean isDataShard) throws IOException {
+        beginWithOldFiles();
+        var files = new LeaderFiles(leadership.leadership(), leadership.store());
+
+        if (isDataShard) {
+            duties("n1").prepareDataShard(files);
+        } else {
+            duties("n1").prepare(files);
+        }
+        files.sync();
+
+        assertThat(clusterFiles.text(ClusterFiles.CONFIGURATION).map(LastLeaderRecord::of))
+                .contains(new LastLeaderRecord("n1", BEHAVIOUR, OLD, 0));
+    }
+
     @Test
     void raisesLevelOnceAllNodesSupportIt() throws IOException {
         beginWithOldFiles();
         var files = leader("n1");
         var watch = watch("n1", Optional.of(files));
-        assertThat(level.allows(1)).isTrue();
+        assertThat(level.allows(OLD)).isTrue();
 
-        for (var held :
-                List.of(List.of(NEW, 1, 1), List.of(NEW, NEW, 1), List.of(NEW, NEW, ClusterFeatureLevels.UNKNOWN))) {
+        for (var held : List.of(
+                List.of(NEW, OLD, OLD), List.of(NEW, NEW, OLD), List.of(NEW, NEW, ClusterFeatureLevels.UNKNOWN))) {
             nodes = held;
             watch.check();
             files.sync();
@@ -109,7 +130,7 @@ final class FeatureLevelMonitorTest {
                 List.<ReplicaStatus>of(),
                 replica(ReplicaStatus.FOLLOWER, "ok", NEW),
                 replica(ReplicaStatus.LEADER, ReplicaStatus.OPENING, NEW),
-                replica(ReplicaStatus.LEADER, "ok", 1))) {
+                replica(ReplicaStatus.LEADER, "ok", OLD))) {
             dataShard = held;
             watch("n1", Optional.of(files)).checkAndWait();
             assertThat(level.allows(NEW)).as("%s", held).isFalse();
@@ -124,7 +145,7 @@ final class FeatureLevelMonitorTest {
         watch("n1", Optional.of(first)).check();
         first.sync();
 
-        nodes = List.of(NEW, 1);
+        nodes = List.of(NEW, OLD);
         var next = leader("n2");
         watch("n2", Optional.of(next)).check();
         next.sync();

@@ -15,6 +15,7 @@
   <modules>
     <module>distribution/test-support</module>
     <module>core/plugin-api</module>
+    <module>core/rules</module>
     <module>core</module>
     <module>core/plugins</module>
     <module>ratis-replication</module>
@@ -135,6 +136,11 @@
       <dependency>
         <groupId>io.quorummq</groupId>
         <artifactId>plugins</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>rules</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

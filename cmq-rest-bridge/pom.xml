@@ -15,7 +15,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorummq</groupId>
-      <artifactId>core</artifactId>
+      <artifactId>rules</artifactId>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jetty</groupId>

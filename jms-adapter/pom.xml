@@ -105,7 +105,7 @@
                     <exclude>org.apache.artemis:*:*:*:runtime</exclude>
                     <exclude>org.apache.activemq:*:*:*:compile</exclude>
                     <exclude>org.apache.activemq:*:*:*:runtime</exclude>
-                    <exclude>io.quorummq:core</exclude>
+                    <exclude>io.quorummq:rules</exclude>
                     <exclude>io.quorummq:cmq-rest-bridge</exclude>
                     <exclude>io.quorummq:ratis-replication</exclude>
                   </excludes>

@@ -132,7 +132,7 @@
               <artifactSet>
                 <includes>
                   <include>io.quorummq:tools</include>
-                  <include>io.quorummq:core</include>
+                  <include>io.quorummq:rules</include>
                   <include>com.fasterxml.jackson.core:jackson-core</include>
                   <include>org.eclipse.jetty:jetty-alpn-client</include>
                   <include>org.eclipse.jetty:jetty-client</include>
@@ -154,13 +154,10 @@
                   </excludes>
                 </filter>
                 <filter>
-                  <artifact>io.quorummq:core</artifact>
+                  <artifact>io.quorummq:rules</artifact>
                   <includes>
                     <include>io/quorummq/core/**</include>
                   </includes>
-                  <excludes>
-                    <exclude>io/quorummq/core/artemis/**</exclude>
-                  </excludes>
                 </filter>
                 <filter>
                   <artifact>*:*</artifact>

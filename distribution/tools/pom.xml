@@ -20,7 +20,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorummq</groupId>
-      <artifactId>core</artifactId>
+      <artifactId>rules</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.artemis</groupId>

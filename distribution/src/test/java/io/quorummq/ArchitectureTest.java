@@ -103,41 +103,6 @@ final class ArchitectureTest {
                 .importPackages("io.quorummq");
     }
 
-    @Test
-    void modulesDependOnlyOnLowerModules() {
-        noClasses()
-                .that()
-                .resideInAPackage("io.quorummq.core..")
-                .should()
-                .dependOnClassesThat(projectPackagesExcept("io.quorummq.core..", "io.quorummq.plugin"))
-                .check(product);
-        noClasses()
-                .that()
-                .resideInAPackage("io.quorummq.rest..")
-                .should()
-                .dependOnClassesThat(projectPackagesExcept("io.quorummq.rest..", "io.quorummq.core.."))
-                .check(product);
-        noClasses()
-                .that()
-                .resideInAPackage("io.quorummq.replication..")
-                .should()
-                .dependOnClassesThat(projectPackagesExcept("io.quorummq.replication..", "io.quorummq.core.."))
-                .check(product);
-        noClasses()
-                .that()
-                .resideInAPackage("io.quorummq.control..")
-                .should()
-                .dependOnClassesThat(projectPackagesExcept(
-                        "io.quorummq.control..", "io.quorummq.replication..", "io.quorummq.core.."))
-                .check(product);
-        noClasses()
-                .that()
-                .resideInAPackage("io.quorummq.jms..")
-                .should()
-                .dependOnClassesThat(projectPackagesExcept("io.quorummq.jms.."))
-                .check(product);
-    }
-
     /** The three layers are the running node, the load and fault-injection tools, and the CLI on top of both. */
     @Test
     void nodeDoesNotDependOnToolsAndNeitherDependsOnCli() {
@@ -176,26 +141,6 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(ARTEMIS_SERVER)
-                .check(product);
-    }
-
-    @Test
-    void coreRulesDependOnlyOnJdk() {
-        classes()
-                .that()
-                .resideInAPackage("io.quorummq.core..")
-                .and()
-                .resideOutsideOfPackages("io.quorummq.core.artemis..", "io.quorummq.core.json")
-                .should()
-                .onlyDependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.quorummq.core..",
-                        "java..",
-                        "javax.crypto..",
-                        "javax.security.auth.x500",
-                        "io.quorummq.plugin",
-                        "org.jspecify..",
-                        "org.slf4j..")
                 .check(product);
     }
 

@@ -19,18 +19,6 @@ final class ArchitectureTest {
             .importPackages("io.quorummq.rest");
 
     @Test
-    void bridgeDoesNotDependOnArtemis() {
-        // CmqBridge is exempt because it only carries settings and must be a plugin that broker.xml can name.
-        noClasses()
-                .that()
-                .doNotHaveSimpleName("CmqBridge")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("org.apache.activemq..", "io.quorummq.core.artemis..")
-                .check(CLASSES);
-    }
-
-    @Test
     void onlyHttpAndPushPackagesDependOnJaxRsAndJetty() {
         noClasses()
                 .that()

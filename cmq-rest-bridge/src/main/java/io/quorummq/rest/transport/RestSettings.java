@@ -9,7 +9,6 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.core.queue.AttributeRanges;
 import io.quorummq.core.queue.QueueAttribute;
-import io.quorummq.rest.CmqBridge;
 import io.quorummq.rest.push.PushSettings;
 import io.quorummq.rest.request.RequestSettings;
 import java.nio.file.Path;
@@ -66,6 +65,8 @@ public record RestSettings(
         RequestSettings requests,
         PushSettings push,
         Limits limits) {
+    private static final String PLUGIN = "io.quorummq.rest.CmqBridge";
+
     /** The measured heap usage of a long poll and its connection. An idle connection uses a third of this. */
     private static final int LONG_POLL_BYTES = 14_000;
 
@@ -78,13 +79,13 @@ public record RestSettings(
         endpoints = List.copyOf(endpoints);
         if (endpoints.stream().anyMatch(ListenEndpoint::tls) && (keyStore.isEmpty() || keyStorePassword.isEmpty())) {
             throw new ConfigurationException(
-                    "an HTTPS endpoint needs 'key-store' and 'key-store-password' of " + CmqBridge.class.getName());
+                    "an HTTPS endpoint needs 'key-store' and 'key-store-password' of " + PLUGIN);
         }
     }
 
     /** Reads the properties and derives the defaults from the budget; rejects unknown keys and values out of range. */
     public static RestSettings of(Map<String, String> properties, MemoryBudget budget) {
-        var read = new PluginProperties(CmqBridge.class, properties);
+        var read = new PluginProperties(PLUGIN, properties);
         var defaults = Limits.DEFAULT;
         var longPolls = (int) Math.min(LONG_POLLS_MAX, budget.count(Share.CONNECTIONS, LONG_POLL_BYTES));
         var requestBytes = read.integer("max-request-bytes", 1 << 20, 1024, 1 << 26);
@@ -101,7 +102,7 @@ public record RestSettings(
                         : OptionalInt.empty(),
                 read.text("key-store").map(Path::of),
                 read.text("key-store-password"),
-                ClientTrustStore.of(read, CmqBridge.class),
+                ClientTrustStore.of(read, PLUGIN),
                 read.integer("max-connections", longPolls + longPolls / 2, 1, 1_000_000),
                 read.integer("max-threads", 64, 8, 1000),
                 read.integer("max-header-bytes", 65_536, 1024, 1 << 20),

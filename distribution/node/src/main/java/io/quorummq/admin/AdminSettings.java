@@ -51,7 +51,7 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
     private static Optional<Https> https(PluginProperties read, String host) {
         var keyStore = read.text("key-store");
         var password = read.text("key-store-password");
-        var clients = ClientTrustStore.of(read, AdminPlugin.class);
+        var clients = ClientTrustStore.of(read, AdminPlugin.class.getName());
         if (read.text("https-port").isEmpty()) {
             return Optional.empty();
         }

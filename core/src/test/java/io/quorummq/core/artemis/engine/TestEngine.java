@@ -24,7 +24,6 @@ import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
-import io.quorummq.core.queue.BalanceCheck;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;

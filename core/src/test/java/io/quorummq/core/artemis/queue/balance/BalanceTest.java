@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.Limits;
+import io.quorummq.core.artemis.engine.BalanceCheck;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.management.QueueBalance;
 import io.quorummq.core.queue.AttributeChanges;
-import io.quorummq.core.queue.BalanceCheck;
 import io.quorummq.core.queue.Imbalance;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueAttribute;

@@ -19,7 +19,12 @@ public final class PluginProperties {
     private final TreeSet<String> removed = new TreeSet<>();
 
     public PluginProperties(Class<?> plugin, Map<String, String> values) {
-        this.plugin = plugin.getName();
+        this(plugin.getName(), values);
+    }
+
+    /** Reads the element with the given class name. */
+    public PluginProperties(String plugin, Map<String, String> values) {
+        this.plugin = plugin;
         this.values = values;
     }
 

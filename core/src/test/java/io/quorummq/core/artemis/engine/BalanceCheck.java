@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.queue;
+package io.quorummq.core.artemis.engine;
 
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.queue.Broker;
+import io.quorummq.core.queue.Imbalance;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.testing.LastingDifferences;
 import java.time.Duration;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The HTTP API of Tencent's Cloud Message Queue (CMQ). */
+/** The class under whose name {@code broker.xml} configures the CMQ bridge, which itself does not depend on Artemis. */
 @NullMarked
 package io.quorummq.rest;
 

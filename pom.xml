@@ -30,6 +30,7 @@
     <module>distribution/node</module>
     <module>distribution/tools</module>
     <module>distribution/load-tools</module>
+    <module>distribution/test-tools</module>
     <module>distribution</module>
     <module>distribution/junit</module>
   </modules>
@@ -193,6 +194,17 @@
       <dependency>
         <groupId>io.quorummq</groupId>
         <artifactId>load-tools</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>load-tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>test-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -48,10 +48,15 @@
       <artifactId>tools</artifactId>
     </dependency>
     <dependency>
-      <!-- Optional, so that the JUnit extension does not inherit it. The assembly puts it into lib/tools. -->
+      <!-- Optional, so that the JUnit extension does not inherit it. -->
       <groupId>io.quorummq</groupId>
       <artifactId>load-tools</artifactId>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.quorummq</groupId>
+      <artifactId>test-tools</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -558,7 +563,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/quorummq</src>
-                  <includes>etc/*,lib/*.jar,lib/tools/*.jar</includes>
+                  <includes>etc/*,lib/*.jar</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/lib/quorummq</prefix>

@@ -221,6 +221,18 @@
           <artifactId>test-support</artifactId>
         </dependency>
         <dependency>
+          <!-- For its OpenWire client alone. -->
+          <groupId>io.quorummq</groupId>
+          <artifactId>test-tools</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
           <!-- Optional, so that applications do not inherit it. Its jars are packaged inside this module's jar. -->
           <groupId>io.quorummq</groupId>
           <artifactId>distribution</artifactId>

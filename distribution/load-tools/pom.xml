@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>load-tools</artifactId>
-  <name>QuorumMQ load and fault tools</name>
+  <name>QuorumMQ load generator</name>
   <dependencies>
     <dependency>
       <groupId>io.quorummq</groupId>
@@ -20,23 +20,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorummq</groupId>
-      <artifactId>node</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.quorummq</groupId>
       <artifactId>core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.quorummq</groupId>
-      <artifactId>ratis-replication</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.quorummq</groupId>
-      <artifactId>control-plane</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.quorummq</groupId>
-      <artifactId>jms-adapter</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.artemis</groupId>
@@ -68,6 +52,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Packages this module's test doubles for the tests of the modules that depend on it. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-doubles</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

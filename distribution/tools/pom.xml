@@ -60,7 +60,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Packages this module's test doubles for the tests of the command line and of load-tools. -->
+        <!-- Packages this module's test doubles for the tests of the modules that depend on it. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

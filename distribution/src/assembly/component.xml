@@ -57,17 +57,6 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <scope>runtime</scope>
-      <excludes>
-        <exclude>io.quorummq:load-tools</exclude>
-      </excludes>
-    </dependencySet>
-    <dependencySet>
-      <!-- The commands bench and torture, which the launcher keeps off the class path of a node. -->
-      <outputDirectory>lib/tools</outputDirectory>
-      <scope>runtime</scope>
-      <includes>
-        <include>io.quorummq:load-tools</include>
-      </includes>
     </dependencySet>
   </dependencySets>
 </component>

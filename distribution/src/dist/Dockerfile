@@ -4,7 +4,6 @@ ARG BASE=eclipse-temurin:17-jre
 FROM ${BASE}
 
 COPY lib/*.jar /opt/quorummq/lib/
-COPY lib/tools/*.jar /opt/quorummq/lib/tools/
 COPY etc/* /opt/quorummq/etc/
 COPY bin/quorummq container/* /opt/quorummq/bin/
 COPY LICENSE NOTICE /opt/quorummq/

@@ -39,7 +39,6 @@ import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.core.thread.Poller;
-import io.quorummq.torture.TortureCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -109,7 +108,6 @@ public final class Main {
         all.put("plugins", () -> new PluginsCommand(new PeerConnector()));
         if (hasLoadTools()) {
             all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
-            all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));
         }
         all.put("backup", () -> new BackupCommand(new PeerConnector()));
         all.put("restore", RestoreCommand::new);
@@ -122,7 +120,7 @@ public final class Main {
         return all;
     }
 
-    /** The module {@code load-tools} is not on the class path of a node or of the JUnit extension. */
+    /** The module {@code load-tools} is not on the class path of the JUnit extension. */
     private static boolean hasLoadTools() {
         return Main.class.getResource("bench/BenchCommand.class") != null;
     }

@@ -109,7 +109,6 @@ final class ArchitectureTest {
         String[] node = {"io.quorummq.node..", "io.quorummq.admin..", "io.quorummq.cluster..", "io.quorummq.config.."};
         String[] tools = {
             "io.quorummq.bench..",
-            "io.quorummq.torture..",
             "io.quorummq.probe..",
             "io.quorummq.localcluster..",
             "io.quorummq.demo..",
@@ -265,13 +264,16 @@ final class ArchitectureTest {
                 .contains(ArtemisFields.class.getName(), RatisFields.class.getName());
     }
 
-    /** These classes are missing from the class path of a node, and only {@code Main} checks for that. */
+    /** These classes are missing from the class path of the JUnit extension, and only {@code Main} checks for that. */
     @Test
     void onlyMainDependsOnLoadTools() {
-        String[] loadTools = {"io.quorummq.bench..", "io.quorummq.torture..", "io.quorummq.probe.."};
+        String[] loadTools = {"io.quorummq.bench..", "io.quorummq.probe.."};
+        String[] testTools = {"io.quorummq.torture..", "io.quorummq.testtools.."};
         noClasses()
                 .that()
                 .resideOutsideOfPackages(loadTools)
+                .and()
+                .resideOutsideOfPackages(testTools)
                 .and()
                 .doNotBelongToAnyOf(Main.class)
                 .should()

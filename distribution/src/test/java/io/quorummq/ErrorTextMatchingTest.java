@@ -50,7 +50,6 @@ final class ErrorTextMatchingTest {
             Map.entry("LeaseParams", 1),
             Map.entry("StandbyStatusReport", 1),
             // The log of another process, which only tests search.
-            Map.entry("NodeProcess", 1),
             // The reason that a dead letter stores.
             Map.entry("Undeliverable", 1));
 
@@ -106,11 +105,11 @@ final class ErrorTextMatchingTest {
                 .toList();
     }
 
-    /** Leaves out the load tools, which see the product from outside, as clients do. */
+    /** Leaves out the load generator and the test tools, which see the product from outside, as clients do. */
     private static List<Path> mainSources(Path module) throws IOException {
         var sources = new ArrayList<Path>();
         var main = module.resolve("src/main/java");
-        if (Files.isDirectory(main) && !module.endsWith("load-tools")) {
+        if (Files.isDirectory(main) && !module.endsWith("load-tools") && !module.endsWith("test-tools")) {
             try (var files = Files.walk(main)) {
                 files.filter(Files::isRegularFile).forEach(sources::add);
             }

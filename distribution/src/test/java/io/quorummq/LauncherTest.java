@@ -65,7 +65,7 @@ final class LauncherTest {
         directory = temporary.toRealPath();
         lib = write("my app/lib/broker.jar", "").getParent();
         write("my app/lib/picocli-1.jar", "");
-        write("my app/lib/tools/load-tools-1.jar", "");
+        write("my app/lib/load-tools-1.jar", "");
         write(script, Files.readString(Path.of(LAUNCHER)));
         write("jdk/bin/java", JAVA);
         useJava("17.0.1");
@@ -111,7 +111,7 @@ final class LauncherTest {
                 .contains("-XX:SharedArchiveFile=" + made, "picocli-1.jar")
                 .doesNotContain("broker.jar", "BytecodeVerification");
         assertThat(launch("cluster", "add", "status")).contains(made.toString(), "broker.jar");
-        assertThat(launch("run")).doesNotContain(made.toString(), "load-tools", "BytecodeVerification");
+        assertThat(launch("run")).doesNotContain(made.toString(), "BytecodeVerification");
     }
 
     @ParameterizedTest

@@ -63,7 +63,6 @@ final class MainTest {
                         "plugins",
                         "import",
                         "bench",
-                        "torture",
                         "check",
                         "class-archive",
                         "completion",

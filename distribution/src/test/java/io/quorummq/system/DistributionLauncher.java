@@ -44,6 +44,11 @@ final class DistributionLauncher {
         return of(assembledDirectory().resolve("bin/quorummq"), workingDirectory);
     }
 
+    /** Returns the launcher of the test tools, whose nodes run the distribution that the build has assembled. */
+    static DistributionLauncher testTools(Path workingDirectory) {
+        return of(assembledDirectory().resolve("../../test-tools/quorummq-test"), workingDirectory);
+    }
+
     /** Returns the distribution directory that the build has assembled. */
     static Path assembledDirectory() {
         return AssembledDistribution.DIRECTORY;

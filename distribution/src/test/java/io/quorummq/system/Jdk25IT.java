@@ -29,7 +29,8 @@ final class Jdk25IT {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void nodeStartsFromItsCacheAndClusterSurvivesAFailover() throws Exception {
-        var launcher = DistributionLauncher.assembled(directory).with(Map.of("JAVA_HOME", jdk25().toString()));
+        var java = Map.of("JAVA_HOME", jdk25().toString());
+        var launcher = DistributionLauncher.assembled(directory).with(java);
 
         // Building the cache runs the demo, which checks most features on one node.
         var cache = launcher.run("class-archive");
@@ -41,15 +42,17 @@ final class Jdk25IT {
             assertThat(node.err() + node.out()).doesNotContain("WARNING", "VM warning", "[error]");
         }
 
-        var torture = launcher.run(
-                Duration.ofMinutes(12),
-                "torture",
-                "--faults=kill-leader",
-                "--seed=" + TestSeed.get(),
-                "--allow-long-outages",
-                "--longest=3",
-                "--rate=80",
-                "--directory=" + directory.resolve("cluster"));
+        var torture = DistributionLauncher.testTools(directory)
+                .with(java)
+                .run(
+                        Duration.ofMinutes(12),
+                        "torture",
+                        "--faults=kill-leader",
+                        "--seed=" + TestSeed.get(),
+                        "--allow-long-outages",
+                        "--longest=3",
+                        "--rate=80",
+                        "--directory=" + directory.resolve("cluster"));
         assertThat(torture.exitCode()).as(torture.out() + torture.err()).isZero();
     }
 

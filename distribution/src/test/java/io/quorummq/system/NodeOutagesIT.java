@@ -24,7 +24,7 @@ final class NodeOutagesIT {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void killedNodeIsReportedApartFromTheOthers() throws Exception {
-        var outcome = DistributionLauncher.assembled(directory)
+        var outcome = DistributionLauncher.testTools(directory)
                 .run(
                         Duration.ofMinutes(15),
                         "torture",

@@ -10,7 +10,9 @@ import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.thread.Poller;
+import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.localcluster.NodeProcess;
+import io.quorummq.localcluster.ProcessSignal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -117,9 +119,9 @@ final class RunningNode implements AutoCloseable {
 
     /** Suspends the process for the given time, as if its machine had been suspended. */
     void pause(Duration time) throws IOException, InterruptedException {
-        process.pause();
+        ProcessSignal.STOP.sendTo(process.pid());
         Poller.SYSTEM.sleep(time);
-        process.resume();
+        ProcessSignal.CONT.sendTo(process.pid());
     }
 
     /** Stops the node with SIGTERM and returns its exit code. */
@@ -132,7 +134,7 @@ final class RunningNode implements AutoCloseable {
     @Override
     public void close() {
         process.kill();
-        assertThat(NodeProcess.lockOrderViolation(out() + err())).isEmpty();
+        assertThat(LocalCluster.lockOrderViolation(out() + err())).isEmpty();
     }
 
     private static String read(Path file) {

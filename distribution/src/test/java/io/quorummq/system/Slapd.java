@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.config.Port;
 import io.quorummq.localcluster.NodeProcess;
+import io.quorummq.localcluster.ProcessSignal;
 import io.quorummq.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -142,11 +143,11 @@ final class Slapd implements AutoCloseable {
 
     /** Stops the process with SIGSTOP, so that connections are accepted but get no response. */
     void freeze() throws IOException {
-        process.pause();
+        ProcessSignal.STOP.sendTo(process.pid());
     }
 
     void thaw() throws IOException {
-        process.resume();
+        ProcessSignal.CONT.sendTo(process.pid());
     }
 
     private String log() throws IOException {

@@ -54,7 +54,7 @@ final class StoredDataBenchIT {
         command.addAll(List.of("--heap=256m", "--json", "--directory=" + directory));
 
         var result =
-                DistributionLauncher.assembled(directory).run(Duration.ofMinutes(8), command.toArray(String[]::new));
+                DistributionLauncher.testTools(directory).run(Duration.ofMinutes(8), command.toArray(String[]::new));
 
         assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
         return result.out();

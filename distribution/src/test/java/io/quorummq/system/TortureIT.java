@@ -148,10 +148,10 @@ final class TortureIT {
         if (run.level().equals(LongGroup.GATE)) {
             command.add("--allow-long-outages");
         }
-        var description = "quorummq " + String.join(" ", command);
+        var description = "quorummq-test " + String.join(" ", command);
         command.add("--directory=" + directory.resolve("run-" + FaultPlan.ALL.indexOf(run)));
 
-        var outcome = DistributionLauncher.assembled(directory).run(CLUSTER_TIME_MAX, command.toArray(String[]::new));
+        var outcome = DistributionLauncher.testTools(directory).run(CLUSTER_TIME_MAX, command.toArray(String[]::new));
 
         LOG.info("{}\n{}", description, outcome.out());
         assertThat(outcome.exitCode())

@@ -13,6 +13,7 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.node.backup.BackupSettings;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.rest.transport.RestSettings;
+import io.quorummq.testtools.TestToolsMain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,10 @@ final class DocumentedInterfaceCompatibilityTest {
     /** These keys only selected the behavior of clusters from before 0.5.0. */
     private static final Set<String> REMOVED_KEYS = Set.of("check-remote-sends", "split-spreads-tenants");
 
+    /** The commands that have moved to {@code quorummq-test}, which has their options. */
+    private static final Pattern TEST_TOOL =
+            Pattern.compile("quorummq (torture|bench (backlog|failover|queues|scale|split|standby))\\b.*");
+
     private static final long HEAP_BYTES = 1L << 30;
     private static final Pattern PROPERTY = Pattern.compile("\\$\\{quorummq[^}]+}");
     private static final Set<String> CLUSTER_STATUS =
@@ -55,6 +60,10 @@ final class DocumentedInterfaceCompatibilityTest {
     void allOptionsAndPublicMethodsStillExist() throws Exception {
         var missing = lines("interface.txt");
         missing.removeAll(PublicInterface.lines());
+        missing.removeAll(
+                PublicInterface.options("quorummq", TestToolsMain.commandLine()).toList());
+        // The scenarios accepted this option of bench, and ignored it.
+        missing.removeIf(line -> TEST_TOOL.matcher(line).matches() && line.endsWith("--home="));
 
         assertThat(missing).isEmpty();
     }
@@ -63,7 +72,8 @@ final class DocumentedInterfaceCompatibilityTest {
     void allDocumentedCommandLinesStillParse() throws IOException {
         assertThat(lines("command-lines.txt")).allSatisfy(line -> {
             var words = line.replaceFirst("quorummq ", "").split(" ");
-            assertThatCode(() -> Main.commandLineFor(words).parseArgs(words)).doesNotThrowAnyException();
+            var parser = TEST_TOOL.matcher(line).matches() ? TestToolsMain.commandLine() : Main.commandLineFor(words);
+            assertThatCode(() -> parser.parseArgs(words)).doesNotThrowAnyException();
         });
     }
 
@@ -78,6 +88,9 @@ final class DocumentedInterfaceCompatibilityTest {
             var differences = new ArrayList<String>();
             for (var line : lines("session.txt")) {
                 var request = Session.request(line);
+                if (TEST_TOOL.matcher(request).matches()) {
+                    continue;
+                }
                 var former = new ArrayList<>(words(line.substring(request.length() + " => ".length())));
                 // No cluster spreads tenants by itself any longer.
                 former.remove("automaticSpread");

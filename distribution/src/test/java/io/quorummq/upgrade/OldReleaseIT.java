@@ -31,10 +31,7 @@ final class OldReleaseIT {
             jars.forEach(jar -> classPath.add(jar.toString()));
         }
         // The launcher adds bench and torture only for those commands, and they are not recorded.
-        try (var jars = Files.newDirectoryStream(
-                OldRelease.currentInstallation().directory().resolve("lib/tools"))) {
-            jars.forEach(jar -> classPath.add(jar.toString()));
-        }
+        classPath.add("load-tools/target/classes").add("test-tools/target/classes");
         var words = new ArrayList<>(
                 List.of("--multi-release", "17", "--missing-deps", "--class-path", classPath.toString()));
         try (var jars = Files.newDirectoryStream(OldRelease.files(release).resolve("lib"))) {

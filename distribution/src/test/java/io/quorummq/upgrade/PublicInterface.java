@@ -72,7 +72,7 @@ final class PublicInterface {
         return (CommandLine) main.invoke(null);
     }
 
-    private static Stream<String> options(String words, CommandLine command) {
+    static Stream<String> options(String words, CommandLine command) {
         var spec = command.getCommandSpec();
         var own = Stream.concat(
                 spec.options().stream()

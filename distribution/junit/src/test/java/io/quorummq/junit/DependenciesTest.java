@@ -21,6 +21,6 @@ final class DependenciesTest {
 
     @Test
     void commandLineWorksWithoutLoadTools() {
-        assertThat(Main.commandLine().getSubcommands()).containsKey("run").doesNotContainKeys("bench", "torture");
+        assertThat(Main.commandLine().getSubcommands()).containsKey("run").doesNotContainKey("bench");
     }
 }

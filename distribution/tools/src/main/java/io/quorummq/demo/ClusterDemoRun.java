@@ -2,8 +2,9 @@
 package io.quorummq.demo;
 
 import io.quorummq.config.InstallationDirectory;
-import io.quorummq.localcluster.ClusterSettings;
-import io.quorummq.localcluster.LocalCluster;
+import io.quorummq.localcluster.ChildCluster;
+import io.quorummq.localcluster.ChildSettings;
+import io.quorummq.localcluster.Launcher;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -44,15 +45,17 @@ public final class ClusterDemoRun {
     public void run(boolean isLogShown) throws Exception {
         var begun = nanoTime.getAsLong();
         var steps = new DemoStepRunner(out, nanoTime);
-        var settings = ClusterSettings.plain(
-                        InstallationDirectory.ofThisProcess(), Files.createTempDirectory("quorummq-demo-"))
-                .withJavaOptions(System.getenv().getOrDefault("QUORUMMQ_JAVA_OPTS", ""))
-                .withProperties(Map.of(HttpReceiver.ALLOWED, HttpReceiver.HOST))
-                .withLogShown(isLogShown);
+        var settings = new ChildSettings(
+                InstallationDirectory.ofThisProcess(),
+                Launcher.SCRIPT,
+                Files.createTempDirectory("quorummq-demo-"),
+                System.getenv().getOrDefault("QUORUMMQ_JAVA_OPTS", ""),
+                Map.of(HttpReceiver.ALLOWED, HttpReceiver.HOST),
+                isLogShown);
         steps.title("Start three nodes");
         var cluster = steps.step(
                 "quorummq create --nodes 3, in " + settings.directory() + ", on free ports of this machine",
-                () -> LocalCluster.create(settings, random, nanoTime));
+                () -> ChildCluster.create(settings, random, nanoTime));
         try (cluster) {
             var leader = steps.step("three processes start and form a cluster", cluster::stages, () -> {
                 // Keep the warm-up short, because the machine has three nodes to start and a user is waiting.

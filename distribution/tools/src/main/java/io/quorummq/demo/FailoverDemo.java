@@ -7,8 +7,8 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.endpoints.ClusterEndpoints;
-import io.quorummq.localcluster.LocalCluster;
-import io.quorummq.localcluster.LocalNode;
+import io.quorummq.localcluster.ChildCluster;
+import io.quorummq.localcluster.ChildNode;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -30,14 +30,14 @@ final class FailoverDemo {
     private static final Duration RECOVERY_MAX = ClusterDemoRun.STILL_MAX;
     private static final Duration DRAIN_WAIT = Duration.ofSeconds(1);
 
-    private final LocalCluster cluster;
+    private final ChildCluster<ChildNode> cluster;
     private final DemoStepRunner steps;
     private final InstantSource clock;
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
 
     FailoverDemo(
-            LocalCluster cluster,
+            ChildCluster<ChildNode> cluster,
             DemoStepRunner steps,
             InstantSource clock,
             LongSupplier nanoTime,
@@ -50,7 +50,7 @@ final class FailoverDemo {
     }
 
     /** Runs the demo with clients that know only the first of the given nodes, which must not be the leader. */
-    void run(LocalNode leader, ClusterEndpoints access) throws Exception {
+    void run(ChildNode leader, ClusterEndpoints access) throws Exception {
         steps.title("The leader fails while messages are being sent over all protocols");
         try (var core = steps.step("core: a producer logs in", () -> DemoJmsClient.core(access));
                 var amqp = steps.step("AMQP: a producer logs in", () -> DemoJmsClient.amqp(access));
@@ -64,7 +64,7 @@ final class FailoverDemo {
         }
     }
 
-    private void killLeader(LocalNode leader, DemoTraffic flow, CmqClient cmq, DemoJmsClient core, DemoJmsClient amqp)
+    private void killLeader(ChildNode leader, DemoTraffic flow, CmqClient cmq, DemoJmsClient core, DemoJmsClient amqp)
             throws Exception {
         steps.step(MESSAGES + " messages are acknowledged over CMQ, core and AMQP", () -> {
             cmq.createQueue(QUEUE, Map.of()).get();

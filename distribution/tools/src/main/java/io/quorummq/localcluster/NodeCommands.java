@@ -23,27 +23,23 @@ final class NodeCommands implements AutoCloseable {
 
     private static final Duration COMMAND_MAX = Duration.ofMinutes(5);
 
-    private final ClusterSettings settings;
-    private final Launcher launcher;
+    private final ChildSettings settings;
     private final Credential credential;
     private final List<NodeProcess> running = new ArrayList<>();
     private boolean isClosed;
 
     /** Creates a runner that uses the given credential for all commands. */
-    NodeCommands(ClusterSettings settings, Launcher launcher, Credential credential) {
+    NodeCommands(ChildSettings settings, Credential credential) {
         this.settings = settings;
-        this.launcher = launcher;
         this.credential = credential;
     }
 
     /** Creates the instance directories. */
     void create(List<String> words) throws IOException, InterruptedException {
-        var command = new ArrayList<>(launcher.command(settings.installation().directory()));
+        var command = new ArrayList<>(
+                settings.launcher().command(settings.installation().directory()));
         command.add("create");
         command.addAll(words);
-        if (settings.shards() > 1) {
-            command.add("--shards=" + settings.shards());
-        }
         var outcome = execute(builder(command));
         if (!outcome.isSuccess()) {
             throw new ClusterFailure("failed to set up the test cluster with quorummq create: "
@@ -51,25 +47,20 @@ final class NodeCommands implements AutoCloseable {
         }
     }
 
-    /** Starts a node that listens on the given host. */
-    NodeProcess run(InstanceDirectory home, String host, NodeFaultLayers parts, Redirect out) throws IOException {
-        var command = new ArrayList<String>();
-        command.add("run");
-        command.add("-Dquorummq.host=" + host);
-        command.add("-Dquorummq.admin.host=" + host);
+    /** Returns the command that runs a node that listens on the given host. */
+    ProcessBuilder runner(InstanceDirectory home, String host) {
+        var command = new ArrayList<>(List.of("run", "-Dquorummq.host=" + host, "-Dquorummq.admin.host=" + host));
         settings.properties().forEach((name, value) -> command.add("-D" + name + "=" + value));
-        var builder = builder(home, parts, command);
-        builder.environment().putAll(parts.environment());
-        return started(builder.redirectOutput(out).redirectError(settings.isLogShown() ? Redirect.INHERIT : out));
+        return builder(home, command);
     }
 
-    /** Runs a CLI command on an instance directory and waits for it to exit. */
-    NodeCommandResult execute(InstanceDirectory home, NodeFaultLayers parts, List<String> words)
-            throws IOException, InterruptedException {
-        return execute(builder(home, parts, words));
+    /** Starts a node. */
+    NodeProcess run(ProcessBuilder runner, Redirect out) throws IOException {
+        return started(runner.redirectOutput(out).redirectError(settings.isLogShown() ? Redirect.INHERIT : out));
     }
 
-    private NodeCommandResult execute(ProcessBuilder builder) throws IOException, InterruptedException {
+    /** Runs a command and waits for it to exit. */
+    NodeCommandResult execute(ProcessBuilder builder) throws IOException, InterruptedException {
         var out = Files.createTempFile(settings.directory(), "command-", ".out");
         var err = Files.createTempFile(settings.directory(), "command-", ".err");
         try {
@@ -110,10 +101,11 @@ final class NodeCommands implements AutoCloseable {
         running.forEach(NodeProcess::kill);
     }
 
-    private ProcessBuilder builder(InstanceDirectory home, NodeFaultLayers parts, List<String> words) {
-        var command = new ArrayList<>(launcher.command(home.directory()));
+    /** Returns a CLI command on an instance directory. */
+    ProcessBuilder builder(InstanceDirectory home, List<String> words) {
+        var command = new ArrayList<>(settings.launcher().command(home.directory()));
         command.addAll(words);
-        var builder = builder(parts.inNamespace(command));
+        var builder = builder(command);
         builder.environment().put("QUORUMMQ_HOME", home.directory().toString());
         return builder;
     }

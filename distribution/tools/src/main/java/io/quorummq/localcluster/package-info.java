@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** A cluster of three real processes on this machine, and the means to inject faults into each of them. */
+/** A cluster of real processes on this machine. The module {@code test-tools} adds the means to inject faults. */
 @NullMarked
 package io.quorummq.localcluster;
 

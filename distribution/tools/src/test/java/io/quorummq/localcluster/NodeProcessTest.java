@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,22 +42,9 @@ final class NodeProcessTest {
     }
 
     @Test
-    void pausedProcessIsAliveButStopped() throws Exception {
-        process.pause();
-
-        assertThat(process.isPaused()).isTrue();
-        assertThat(process.isAlive()).isTrue();
-        await().atMost(PATIENCE).until(() -> state().equals("T"));
-
-        process.resume();
-        assertThat(process.isPaused()).isFalse();
-        await().atMost(PATIENCE).until(() -> !state().equals("T"));
-    }
-
-    @Test
     void killEndsProcessAndItsDescendants() {
-        await().atMost(PATIENCE).until(() -> process.pids().count() > 1);
-        var all = process.pids().toList();
+        await().atMost(PATIENCE).until(() -> descendants().findAny().isPresent());
+        var all = descendants().map(ProcessHandle::pid).toList();
 
         process.kill();
 
@@ -67,9 +53,7 @@ final class NodeProcessTest {
                 .until(() -> all.stream().noneMatch(pid -> ProcessHandle.of(pid).isPresent()));
     }
 
-    /** Returns the process state that the kernel reports, which is T for a stopped process. */
-    private String state() throws IOException {
-        var status = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
-        return status.substring(status.lastIndexOf(')') + 2).substring(0, 1);
+    private Stream<ProcessHandle> descendants() {
+        return ProcessHandle.of(process.pid()).orElseThrow().descendants();
     }
 }

@@ -5,23 +5,24 @@ import io.quorummq.junit.spi.ClientSettings;
 import io.quorummq.junit.spi.ClusterControl;
 import io.quorummq.junit.spi.NodeControl;
 import io.quorummq.junit.spi.NodeEndpoints;
-import io.quorummq.localcluster.ClusterSettings;
-import io.quorummq.localcluster.LocalCluster;
-import io.quorummq.localcluster.LocalNode;
+import io.quorummq.localcluster.ChildCluster;
+import io.quorummq.localcluster.ChildNode;
+import io.quorummq.localcluster.ChildSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** Three nodes that run as child processes from a temporary installation. */
 final class ProcessCluster implements ClusterControl {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
     private final TemporaryInstallation installation;
-    private final LocalCluster cluster;
+    private final ChildCluster<ChildNode> cluster;
 
-    private ProcessCluster(TemporaryInstallation installation, LocalCluster cluster) {
+    private ProcessCluster(TemporaryInstallation installation, ChildCluster<ChildNode> cluster) {
         this.installation = installation;
         this.cluster = cluster;
     }
@@ -31,9 +32,10 @@ final class ProcessCluster implements ClusterControl {
             TemporaryInstallation installation, List<Path> classPath, TestConfiguration configuration)
             throws IOException, InterruptedException {
         var templates = installation.withTemplates();
-        var settings = ClusterSettings.plain(templates, templates.directory().resolve("nodes"));
         var launcher = installation.createLauncher(classPath);
-        var cluster = LocalCluster.create(settings, launcher, new SecureRandom(), System::nanoTime);
+        var settings =
+                new ChildSettings(templates, launcher, templates.directory().resolve("nodes"), "", Map.of(), false);
+        var cluster = ChildCluster.create(settings, new SecureRandom(), System::nanoTime);
         try {
             cluster.setWarmUps(0);
             for (var node : cluster.nodes()) {
@@ -75,7 +77,7 @@ final class ProcessCluster implements ClusterControl {
         }
     }
 
-    private record ProcessNode(LocalNode node) implements NodeControl {
+    private record ProcessNode(ChildNode node) implements NodeControl {
         @Override
         public String name() {
             return node.label();

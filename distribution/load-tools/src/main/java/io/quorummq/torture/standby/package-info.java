@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** The fault-injection test of a standby site: {@code quorummq torture --standby}. */
-@NullMarked
-package io.quorummq.torture.standby;
-
-import org.jspecify.annotations.NullMarked;

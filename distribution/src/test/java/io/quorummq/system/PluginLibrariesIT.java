@@ -79,9 +79,9 @@ final class PluginLibrariesIT {
     Path directory;
 
     @Test
-    void brokerBundledPluginAndExtensionsEachUseTheirOwnJackson() throws Exception {
+    void extensionInAFolderUsesItsOwnJacksonBesideTheBundledPlugins() throws Exception {
         try (var node = SingleNodeCluster.in(directory)) {
-            install(node, "Flat", "lib/flat.jar");
+
             install(node, "Folder", "lib/folder/folder.jar");
             Files.writeString(
                     node.home().resolve("etc/order.json"),
@@ -119,7 +119,6 @@ final class PluginLibrariesIT {
                 cmq.sendMessage("orders", "{\"id\": \"a\"}", Duration.ZERO).get(30, TimeUnit.SECONDS);
                 var copy = session.createConsumer(session.createQueue("copies")).receive(30_000);
 
-                assertThat(copy.getStringProperty("Flat")).isEqualTo("Flat");
                 assertThat(copy.getStringProperty("Folder")).isEqualTo("Folder");
                 assertThat(copy.getStringProperty("seenBy")).isEqualTo("FolderFolder");
                 assertThatThrownBy(cmq.sendMessage("orders", "{}", Duration.ZERO)::get)
@@ -148,9 +147,9 @@ final class PluginLibrariesIT {
 
             assertThat(check(node))
                     .contains(
-                            "flat.jar: replaces the installation's jackson-databind-",
+                            "flat.jar: its classes that are also in the installation's jackson-databind-",
                             "old.jar: its classes that are also in the installation's opentelemetry-api-",
-                            "broker-plugin Relying: it needs another version of a library",
+                            "broker-plugin Flat: it needs another version of a library",
                             "a folder of their own",
                             "1 error");
 

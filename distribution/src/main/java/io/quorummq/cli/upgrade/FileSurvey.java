@@ -16,6 +16,7 @@ import io.quorummq.core.credential.NewKeys;
 import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.TextFile;
 import io.quorummq.core.login.LoginSettings;
+import io.quorummq.core.plugin.LibraryConflicts;
 import io.quorummq.core.socket.SocketOwners;
 import io.quorummq.node.InstanceValidator;
 import io.quorummq.node.hardening.HardeningCheck;
@@ -62,6 +63,7 @@ final class FileSurvey {
         findExternalLogins(mayBeOld);
         findRouting();
         findStompAcceptors();
+        LibraryConflicts.in(home.directory()).forEach(conflict -> check.add(UpgradeStep.PLUGIN_LIBRARIES, conflict));
         new HardeningCheck(home)
                 .violations(HardeningItem.PRIVATE_METRICS)
                 .forEach(reason -> check.add(UpgradeStep.METRICS, reason));

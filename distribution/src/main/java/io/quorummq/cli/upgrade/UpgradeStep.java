@@ -23,7 +23,8 @@ enum UpgradeStep {
     SPREAD_TENANTS_AND_DISKS("Spread tenants and disks"),
     APPLICATIONS("Applications"),
     RETENTION("Retention"),
-    SUBSCRIPTION_OWNERS("Subscription owners");
+    SUBSCRIPTION_OWNERS("Subscription owners"),
+    PLUGIN_LIBRARIES("Plugin libraries");
 
     private final String title;
 

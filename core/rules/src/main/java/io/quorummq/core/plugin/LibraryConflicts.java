@@ -18,31 +18,24 @@ public final class LibraryConflicts {
     static final String REMEDY =
             "move the plugin and all its libraries into a folder of their own, such as lib/my-plugin/";
 
-    private final List<Path> replaceable;
-    private final Map<String, Path> installedJarByClass = new HashMap<>();
+    private LibraryConflicts() {}
 
-    private LibraryConflicts(List<Path> replaceable) throws IOException {
-        this.replaceable = replaceable;
-        for (var jar : PluginFolders.jarsIn(replaceable.get(0).resolveSibling(""))) {
-            classesIn(jar).forEach(name -> installedJarByClass.putIfAbsent(name, jar));
-        }
-    }
-
-    /** Returns one line for each pair of conflicting jars, which says which of them is used and what to do. */
+    /** Returns one line for each pair of conflicting jars, which says what to do. */
     public static List<String> in(Path home) {
         var lib = home.resolve("lib");
         try {
             var jars = PluginFolders.jarsIn(lib);
-            var replaceable = PluginFolders.replaceableJars();
-            if (jars.isEmpty() || replaceable.isEmpty()) {
-                return List.of();
-            }
-            var installation = new LibraryConflicts(replaceable);
+            var installedJars = jars.isEmpty() ? Map.<String, Path>of() : installedJarsByClass();
             var conflicts = new ArrayList<String>();
             for (var jar : jars) {
-                for (var installed : installation.overlapping(jar)) {
+                for (var installed : classesIn(jar).stream()
+                        .map(installedJars::get)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .toList()) {
                     if (Files.mismatch(jar, installed) >= 0) {
-                        conflicts.add(installation.describe(jar, installed));
+                        conflicts.add(jar + ": its classes that are also in the installation's "
+                                + installed.getFileName() + " are ignored; if a plugin needs them, " + REMEDY);
                     }
                 }
             }
@@ -52,19 +45,13 @@ public final class LibraryConflicts {
         }
     }
 
-    private List<Path> overlapping(Path jar) {
-        return classesIn(jar).stream()
-                .map(installedJarByClass::get)
-                .filter(Objects::nonNull)
-                .distinct()
-                .toList();
-    }
-
-    private String describe(Path jar, Path installed) {
-        var conflict = replaceable.contains(installed)
-                ? "%s: replaces the installation's %s for all plugins directly in lib/; if one needs the installation's version, %s"
-                : "%s: its classes that are also in the installation's %s are ignored; if a plugin needs them, %s";
-        return conflict.formatted(jar, installed.getFileName(), REMEDY);
+    private static Map<String, Path> installedJarsByClass() throws IOException {
+        var jars = new HashMap<String, Path>();
+        for (var jar : PluginFolders.jarsIn(
+                PluginOrigin.sourceOf(LibraryConflicts.class).resolveSibling(""))) {
+            classesIn(jar).forEach(name -> jars.putIfAbsent(name, jar));
+        }
+        return jars;
     }
 
     private static List<String> classesIn(Path jar) {

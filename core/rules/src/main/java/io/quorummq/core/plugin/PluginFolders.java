@@ -13,13 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a configured class in a folder of the instance's {@code lib/}, among the bundled plugins, or on the broker's
- * class path. See docs/decisions/0058-plugin-libraries.md.
+ * Finds a configured class in a folder of the instance's {@code lib/}, or on the broker's class path. See
+ * docs/decisions/0086-one-copy-of-each-library.md.
  */
 public final class PluginFolders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginFolders.class);
@@ -46,7 +45,7 @@ public final class PluginFolders implements AutoCloseable {
         if (plugin.isArtemis()) {
             return loadExtension(name);
         }
-        var folder = folderOf(name, Kind.PLUGIN).or(() -> folderOf(name, Kind.BUNDLED));
+        var folder = folderOf(name, Kind.PLUGIN);
         return folder.isPresent() ? Class.forName(name, false, folder.get()) : onClassPath(name);
     }
 
@@ -82,9 +81,7 @@ public final class PluginFolders implements AutoCloseable {
     private List<PluginClassLoader> open(Kind kind) {
         var opened = new ArrayList<PluginClassLoader>();
         try {
-            if (kind == Kind.BUNDLED) {
-                return openBundled();
-            }
+
             for (var folder : list(lib, Files::isDirectory)) {
                 opened.add(PluginClassLoader.of(folder, jarsIn(folder), kind == Kind.EXTENSION));
             }
@@ -92,25 +89,6 @@ public final class PluginFolders implements AutoCloseable {
             throw new ConfigurationException("cannot read the plugins in " + lib + ": " + FileFailure.text(e), e);
         }
         return opened;
-    }
-
-    private static List<PluginClassLoader> openBundled() throws IOException {
-        var jars = new ArrayList<>(replaceableJars());
-        if (jars.isEmpty()) {
-            return List.of();
-        }
-        var installed = jars.get(0).resolveSibling("");
-        jars.addAll(list(installed, jar -> jar.getFileName().toString().startsWith("jackson-core-")));
-        // The launcher's order depends on the locale, and the plugins' checksum must not.
-        return List.of(PluginClassLoader.of(installed, jars.stream().sorted().toList(), false));
-    }
-
-    /** Returns the installation's jars that the launcher has put after the operator's. An embedded broker has none. */
-    static List<Path> replaceableJars() {
-        var jars = System.getProperty("quorummq.replaceable");
-        return jars == null
-                ? List.of()
-                : Stream.of(jars.split(":", -1)).map(Path::of).toList();
     }
 
     static List<Path> jarsIn(Path directory) throws IOException {
@@ -140,7 +118,6 @@ public final class PluginFolders implements AutoCloseable {
     /** A folder has separate loaders for the two APIs, because a plugin of ours may bring its own Netty or Artemis client. */
     private enum Kind {
         PLUGIN,
-        EXTENSION,
-        BUNDLED
+        EXTENSION
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.core.plugin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Digests;
 import io.quorummq.core.LineSanitizer;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,8 +11,6 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,7 @@ public record PluginOrigin(String version, String checksum) {
 
     static PluginOrigin of(Class<?> plugin) throws IOException {
         var source = sourceOf(plugin);
-        var digest = sha256();
+        var digest = Digests.named("SHA-256");
         try (var out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
             if (Files.isDirectory(source)) {
                 Files.copy(source.resolve(plugin.getName().replace('.', '/') + ".class"), out);
@@ -49,22 +48,14 @@ public record PluginOrigin(String version, String checksum) {
 
     /** Returns a checksum of settings and their order. */
     static String checksumOf(Map<String, String> settings) {
-        return shortened(sha256().digest(settings.toString().getBytes(UTF_8)));
+        return shortened(Digests.named("SHA-256").digest(settings.toString().getBytes(UTF_8)));
     }
 
     private static String shortened(byte[] hash) {
         return HexFormat.of().formatHex(hash, 0, CHECKSUM_BYTES);
     }
 
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime must support SHA-256", e);
-        }
-    }
-
-    private static Path sourceOf(Class<?> plugin) throws IOException {
+    static Path sourceOf(Class<?> plugin) throws IOException {
         var location = plugin.getProtectionDomain().getCodeSource().getLocation();
         try {
             return Path.of(location.toURI());

@@ -13,11 +13,10 @@ import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.file.TextFile;
 import io.quorummq.core.json.Json;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.charset.CharacterCodingException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,14 +86,15 @@ public final class DefinitionsFile {
      */
     public static Definitions parse(byte[] bytes) throws IOException {
         var file = new DefinitionsFile();
-        try (var json = JSON.createParser(TextFile.decode(bytes))) {
+        try (var json = JSON.createParser(bytes)) {
             file.read(json);
-        } catch (CharacterCodingException e) {
+        } catch (CharConversionException e) {
             throw new ConfigurationException("nothing was imported: " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
             // Do not echo an unquoted token, because it may be a secret key.
             var why = e.getOriginalMessage()
                     .replaceFirst("^(Unrecognized|Non-standard) token .*", "unquoted text")
+                    .replaceFirst("^Invalid UTF-8 .*", "not valid UTF-8 text: save it as UTF-8")
                     .replaceFirst(" \\([^(]*\\[Source: .*", "");
             file.faults.add(e.getLocation() == null ? 1 : e.getLocation().getLineNr(), why);
         }

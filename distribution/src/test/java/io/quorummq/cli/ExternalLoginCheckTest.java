@@ -4,9 +4,12 @@ package io.quorummq.cli;
 import static io.quorummq.cli.ArtemisFixture.PERMISSIONS;
 import static io.quorummq.cli.ArtemisFixture.filesModule;
 import static io.quorummq.cli.ArtemisFixture.module;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.cli.output.CliErrorHandler;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,6 +74,16 @@ final class ExternalLoginCheckTest {
         assertThat(enabled(old, "").check(CliErrorHandler.USAGE))
                 .contains("fault: " + finding, "1 error in")
                 .doesNotContain("external-logins=true", "topSecret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Properties, properties.user", "TextFileCertificate, textfiledn.user"})
+    void fileOfAModuleThatCannotBeDecodedIsAnError(String kind, String option) throws IOException {
+        withModules(module(kind, "required org.apache.activemq.jaas." + option + "=people") + LDAP);
+        var file = Files.writeString(old.directory().resolve("etc/people"), "j\u00fcrgen = secret", ISO_8859_1);
+
+        assertThat(enabled(old, "").check(CliErrorHandler.USAGE))
+                .contains(file + " cannot be read: line 1 is not valid UTF-8 text");
     }
 
     @Test

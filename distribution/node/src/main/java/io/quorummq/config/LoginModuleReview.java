@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.login.LoginModuleEntry;
+import io.quorummq.core.file.PropertiesFile;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -40,7 +42,22 @@ record LoginModuleReview(LoginModuleEntry module, InstanceDirectory home) {
                         "the file " + option(name) + " does not exist in " + module.baseDirectory(home.directory()));
             }
         }
+        for (var file : userFiles()) {
+            try {
+                PropertiesFile.read(file);
+            } catch (ConfigurationException e) {
+                defects.add(e.getMessage());
+            }
+        }
         return defects.stream().map(module::describe).toList();
+    }
+
+    private List<Path> userFiles() {
+        return module.readsUserFiles()
+                ? List.of(module.file("user", home.directory()), module.file("role", home.directory()))
+                : FILE_OPTIONS.stream()
+                        .flatMap(name -> filesNamed(option(name)).stream())
+                        .toList();
     }
 
     private void reviewLdap(List<String> defects) {

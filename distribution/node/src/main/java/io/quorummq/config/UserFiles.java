@@ -52,8 +52,8 @@ record UserFiles(Path users, Path roles) {
                                 + line.line() + " defines " + line.name() + " again"));
                     }
                 }
-            } catch (ConfigurationException e) {
-                findings.add(ConfigFinding.warning(e.getMessage() + "; none of its users can log in"));
+            } catch (ConfigurationException reportedAsADefectOfTheModule) {
+                // An unreadable file has no repeated names.
             }
         }
         return findings;

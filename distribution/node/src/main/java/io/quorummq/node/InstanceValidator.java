@@ -230,7 +230,10 @@ public final class InstanceValidator {
 
     private void readTls() {
         try {
-            TlsFiles.in(home.tls());
+            var files = TlsFiles.in(home.tls());
+            if (files.isPresent()) {
+                files.get().validUntil(); // Reads all three files.
+            }
         } catch (IOException e) {
             throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
         }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -85,7 +84,7 @@ final class ArtemisUsersTest {
         assertThat(new UserMigration(home, new SecureRandom(), true)
                         .findings(true, true)
                         .toString())
-                .contains("none of its users can log in", "line 2 defines shop again");
+                .contains("fault: ", "artemis-users.properties line 1: Malformed", "line 2 defines shop again");
     }
 
     @Test
@@ -102,7 +101,7 @@ final class ArtemisUsersTest {
         "UTF-8, '', '\r\n'",
         "UTF-8, \uFEFF, '\n'",
         "UTF-16LE, \uFEFF, '\r\n'",
-        "UTF-16BE, '', '\n'"
+        "UTF-16BE, \uFEFF, '\n'"
     })
     void readsPasswordsAndRolesInAnyEncodingAndLineEnding(String encoding, String mark, String lineEnd)
             throws IOException {
@@ -122,10 +121,19 @@ final class ArtemisUsersTest {
     }
 
     @Test
-    void readsFilesInIso88591Encoding() throws IOException {
-        write("users", "# f\u00fcr alle\nadmin =\u00a0admin\u00a0", ISO_8859_1);
+    void ignoresInvisibleSpacesAroundAPassword() throws IOException {
+        write("users", "# f\u00fcr alle\nadmin =\u00a0admin\u00a0", UTF_8);
 
         assertThat(read()).extracting(Credential::secretKey).containsExactly("admin");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, 2", "GBK, 2", "UTF-16LE, 1"})
+    void fileInAnUnknownEncodingYieldsNoPassword(String encoding, int line) throws IOException {
+        write("users", "admin = admin\norders = gr\u00fcn", Charset.forName(encoding));
+
+        assertThatThrownBy(this::read)
+                .hasMessageContainingAll("users.properties", "line " + line + " is not valid UTF-8");
     }
 
     @Test

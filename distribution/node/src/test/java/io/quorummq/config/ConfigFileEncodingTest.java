@@ -47,7 +47,6 @@ final class ConfigFileEncodingTest {
         "UTF-8, \uFEFF, '\r\n'",
         "UTF-16LE, \uFEFF, '\r\n'",
         "UTF-16BE, \uFEFF, '\r\n'",
-        "UTF-16LE, '', '\r\n'",
         "UTF-8, '\n\n', '\n'"
     })
     void readsFilesInAnyEncodingAndLineEnding(String encoding, String first, String lineEnd) throws IOException {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -29,12 +30,11 @@ final class LogConfigFile {
      */
     static Optional<ConfigurationSource> converted(Path file, Path defaults, LogFormat format) {
         try {
-            var bytes = Files.readAllBytes(file);
-            var text = TextFile.decode(bytes);
+            var text = TextFile.read(file);
             var settings = parse(text, format);
             if (!hasAuditLogger(settings)) {
                 addAuditLog(settings, read(defaults, format));
-            } else if (format == LogFormat.TEXT && text.equals(new String(bytes, UTF_8))) {
+            } else if (format == LogFormat.TEXT && Arrays.equals(text.getBytes(UTF_8), Files.readAllBytes(file))) {
                 return Optional.empty();
             }
             var escaped = new ByteArrayOutputStream();
@@ -67,7 +67,7 @@ final class LogConfigFile {
 
     /** Throws {@link IllegalArgumentException} for a malformed escape sequence. */
     static Properties read(Path file, LogFormat format) throws IOException {
-        return parse(TextFile.decode(Files.readAllBytes(file)), format);
+        return parse(TextFile.read(file), format);
     }
 
     private static Properties parse(String text, LogFormat format) throws IOException {

@@ -3,7 +3,6 @@ package io.quorummq.cli.option;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.file.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -26,11 +25,11 @@ public record StdinBodyReader(InputStream input) {
      *     not meant to be part of the text
      */
     public String read(CommandSpec command, boolean exact) throws IOException {
-        var bytes = input.readAllBytes();
         try {
-            return exact
-                    ? UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString()
-                    : LAST_LINE_END.matcher(TextFile.decode(bytes)).replaceFirst("");
+            var text = UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(input.readAllBytes()))
+                    .toString();
+            return exact ? text : LAST_LINE_END.matcher(text).replaceFirst("");
         } catch (CharacterCodingException e) {
             throw new ParameterException(
                     command.commandLine(), "standard input is not UTF-8 text; use --binary - to send it as bytes", e);

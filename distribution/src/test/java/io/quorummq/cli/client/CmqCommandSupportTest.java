@@ -365,11 +365,12 @@ class CmqCommandSupportTest {
             run(server, ENVIRONMENT, "piped", "send", "q");
             run(server, ENVIRONMENT, "\uFEFFpiped\n", "send", "q");
             run(server, ENVIRONMENT, "\uFEFFpiped\n", "send", "q", "--exact");
+            run(server, ENVIRONMENT, "a\0b\0", "send", "q", "-");
 
-            assertThat(out.toString()).isEqualTo("9\n".repeat(5));
+            assertThat(out.toString()).isEqualTo("9\n".repeat(6));
             assertThat(server.calls())
                     .extracting(call -> call.get("msgBody"))
-                    .containsExactly("hello", "grüße\n", "piped", "piped", "\uFEFFpiped\n");
+                    .containsExactly("hello", "grüße\n", "piped", "\uFEFFpiped", "\uFEFFpiped\n", "a\0b\0");
             assertThat(server.calls().get(0)).containsEntry("delaySeconds", "4");
         }
     }

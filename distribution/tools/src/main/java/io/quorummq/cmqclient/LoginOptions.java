@@ -13,6 +13,7 @@ import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.credential.StoredKeys;
 import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.file.TextFile;
 import io.quorummq.core.socket.SocketOwners;
 import java.io.IOException;
 import java.net.URI;
@@ -224,7 +225,7 @@ public final class LoginOptions {
 
     private static String nameIn(Path file) {
         try {
-            return Files.readString(file).strip();
+            return TextFile.read(file).strip();
         } catch (IOException e) {
             throw new CredentialException("failed to read the user name from " + file + ": " + e, e);
         }

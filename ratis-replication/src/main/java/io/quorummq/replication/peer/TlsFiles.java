@@ -4,6 +4,7 @@ package io.quorummq.replication.peer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.file.TextFile;
+import io.quorummq.core.tls.ServerKeys;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -13,14 +14,12 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
@@ -48,12 +47,6 @@ public record TlsFiles(Path directory) {
 
     /** The file with the node's private key, in unencrypted PKCS#8. */
     public static final String KEY = "node.key";
-
-    /**
-     * The signature algorithm used to test a key against its certificate, by key type. Keys of other types are not
-     * tested before use.
-     */
-    private static final Map<String, String> SIGNATURES = Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA");
 
     private static final Pattern KEY_PEM =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
@@ -112,7 +105,9 @@ public record TlsFiles(Path directory) {
     private X509ExtendedKeyManager keyManager(X509Certificate[] chain) throws IOException {
         try {
             var key = key(chain[0]);
-            requirePair(key, chain[0]);
+            if (!ServerKeys.isPair(key, chain[0].getPublicKey())) {
+                throw new GeneralSecurityException("the key does not match the certificate");
+            }
             var store = emptyStore();
             // Use a separate alias for each certificate, so that a handshake in progress finds the key with which it
             // started.
@@ -125,22 +120,6 @@ public record TlsFiles(Path directory) {
                     directory.resolve(KEY) + " and " + directory.resolve(CERTIFICATE) + " cannot be used: "
                             + e.getMessage(),
                     e);
-        }
-    }
-
-    private static void requirePair(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
-        var algorithm = SIGNATURES.get(key.getAlgorithm());
-        if (algorithm == null) {
-            return;
-        }
-        var signer = Signature.getInstance(algorithm);
-        signer.initSign(key);
-        signer.update(certificate.getSignature());
-        var signed = signer.sign();
-        signer.initVerify(certificate.getPublicKey());
-        signer.update(certificate.getSignature());
-        if (!signer.verify(signed)) {
-            throw new GeneralSecurityException("the key does not match the certificate");
         }
     }
 
@@ -170,10 +149,9 @@ public record TlsFiles(Path directory) {
 
     private X509Certificate[] certificates(String name) throws IOException {
         var file = directory.resolve(name);
-        var bytes = Files.readAllBytes(file);
+        var bytes = text(file).getBytes(UTF_8);
         try {
-            var found = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(plain(bytes)));
+            var found = CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(bytes));
             if (found.isEmpty()) {
                 throw new IOException(file + " holds no certificate");
             }
@@ -183,18 +161,17 @@ public record TlsFiles(Path directory) {
         }
     }
 
-    /** Normalizes the text encoding of a certificate file. A binary certificate is returned unchanged. */
-    private static byte[] plain(byte[] certificates) {
+    private static String text(Path file) throws IOException {
         try {
-            return TextFile.decode(certificates).getBytes(UTF_8);
-        } catch (CharacterCodingException binary) {
-            return certificates;
+            return TextFile.read(file);
+        } catch (CharacterCodingException e) {
+            throw new IOException(file + " is not in PEM format: " + e.getMessage(), e);
         }
     }
 
     private PrivateKey key(X509Certificate certificate) throws IOException, GeneralSecurityException {
         var file = directory.resolve(KEY);
-        var pem = KEY_PEM.matcher(TextFile.read(file));
+        var pem = KEY_PEM.matcher(text(file));
         if (!pem.find()) {
             throw new IOException(file + " is not an unencrypted key in PKCS#8 PEM (BEGIN PRIVATE KEY)");
         }

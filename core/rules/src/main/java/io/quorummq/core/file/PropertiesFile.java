@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.file;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.quorummq.core.ConfigurationException;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +33,7 @@ public final class PropertiesFile {
         }
         List<String> text;
         try {
-            text = text(file).lines().toList();
+            text = TextFile.read(file).lines().toList();
         } catch (IOException e) {
             throw new ConfigurationException(file + " cannot be read: " + FileFailure.text(e), e);
         }
@@ -52,18 +49,6 @@ public final class PropertiesFile {
             entries.addAll(parse(file, first + 1, whole.toString()));
         }
         return entries;
-    }
-
-    /**
-     * Reads the file's text. Falls back to ISO 8859-1, the traditional encoding of properties files, which Artemis
-     * assumes.
-     */
-    private static String text(Path file) throws IOException {
-        try {
-            return TextFile.read(file);
-        } catch (CharacterCodingException e) {
-            return Files.readString(file, ISO_8859_1);
-        }
     }
 
     private static boolean isComment(CharSequence line) {

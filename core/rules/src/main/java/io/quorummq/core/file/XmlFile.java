@@ -2,22 +2,31 @@
 package io.quorummq.core.file;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.input.XmlStreamReader;
 
 /** Reads a hand-edited XML file as a string that can be passed to a character-based parser or written back in UTF-8. */
 public final class XmlFile {
+    private static final Pattern DECLARED_ENCODING =
+            Pattern.compile("^(<\\?xml\\s[^>]*?encoding\\s*=\\s*[\"'])[A-Za-z0-9._-]+");
     private static final Pattern LATE_DECLARATION = Pattern.compile("^\\s+<\\?xml\\s[^>]*\\?>");
     private static final Pattern VISIBLE = Pattern.compile("\\S");
 
     private XmlFile() {}
 
-    /** Works like {@link TextFile#read}, but also tolerates blank lines before the declaration, which XML forbids. */
+    /**
+     * Works like {@link TextFile#read}, but a file without a byte order mark may declare its encoding. Tolerates blank
+     * lines before the declaration, which XML forbids.
+     */
     public static String read(Path file) throws IOException {
-        var text = TextFile.DECLARATION
-                .matcher(TextFile.read(file))
-                .replaceFirst(found -> Matcher.quoteReplacement(found.group().replace(found.group(1), "UTF-8")));
+        String text;
+        try (var declared = XmlStreamReader.builder().setPath(file).get()) {
+            text = DECLARED_ENCODING
+                    .matcher(TextFile.read(file, Charset.forName(declared.getEncoding())))
+                    .replaceFirst("$1UTF-8");
+        }
         // The declaration is replaced with spaces rather than removed, so that the parser reports correct line numbers.
         return LATE_DECLARATION
                 .matcher(text)

@@ -61,7 +61,7 @@ public record ServerKeys(List<X509Certificate> certificates, Optional<String> de
     }
 
     /** Returns whether the keys belong together. Keys of an unknown algorithm are assumed to. */
-    private static boolean isPair(PrivateKey privateKey, PublicKey publicKey) throws GeneralSecurityException {
+    public static boolean isPair(PrivateKey privateKey, PublicKey publicKey) throws GeneralSecurityException {
         if (privateKey instanceof RSAKey one && publicKey instanceof RSAKey other) {
             return one.getModulus().equals(other.getModulus());
         }

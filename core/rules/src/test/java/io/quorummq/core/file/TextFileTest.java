@@ -22,8 +22,10 @@ final class TextFileTest {
     /** The byte order mark is the character U+FEFF in every encoding. */
     @ParameterizedTest
     @CsvSource({
-        "UTF-8, key=Grüße 队列", "UTF-8, \uFEFFkey=Grüße 队列", "UTF-16LE, \uFEFFkey=Grüße 队列",
-        "UTF-16BE, \uFEFFkey=Grüße 队列", "UTF-16LE, key=Grüße 队列", "UTF-16BE, key=Grüße 队列"
+        "UTF-8, key=Grüße 队列",
+        "UTF-8, \uFEFFkey=Grüße 队列",
+        "UTF-16LE, \uFEFFkey=Grüße 队列",
+        "UTF-16BE, \uFEFFkey=Grüße 队列"
     })
     void textIsDecodedInItsSavedEncoding(String encoding, String saved) throws IOException {
         var file = Files.write(directory.resolve("file"), saved.getBytes(Charset.forName(encoding)));
@@ -32,7 +34,13 @@ final class TextFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GB18030, GB18030", "windows-1252, windows-1252", "UTF-8, utf-8", "UTF-8, UTF-16", "UTF-8, no-such"})
+    @CsvSource({
+        "GB18030, GB18030",
+        "windows-1252, windows-1252",
+        "UTF-8, utf-8",
+        "UTF-16, UTF-16",
+        "x-UTF-16LE-BOM, UTF-8"
+    })
     void xmlFileMayDeclareItsEncoding(String encoding, String declared) throws IOException {
         var text = "<?xml version=\"1.0\" encoding=\"" + declared + "\"?><name>Grüße</name>";
         var file = Files.write(directory.resolve("file.xml"), text.getBytes(Charset.forName(encoding)));
@@ -56,8 +64,16 @@ final class TextFileTest {
                 .hasMessage("line 3 is not valid UTF-8 text: save it as UTF-8");
     }
 
+    @ParameterizedTest
+    @CsvSource({"UTF-16LE", "UTF-16BE", "X-UTF-32LE-BOM"})
+    void encodingIsNotGuessed(String encoding) throws IOException {
+        var file = Files.write(directory.resolve("file"), "user=password".getBytes(Charset.forName(encoding)));
+
+        assertThatThrownBy(() -> TextFile.read(file)).hasMessageMatching("line 1 is not valid .*: save it as UTF-8");
+    }
+
     @Test
     void emptyFileDecodesToEmptyString() throws IOException {
-        assertThat(TextFile.decode(new byte[0])).isEmpty();
+        assertThat(TextFile.read(Files.createFile(directory.resolve("file")))).isEmpty();
     }
 }

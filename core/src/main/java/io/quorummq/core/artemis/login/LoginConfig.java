@@ -10,7 +10,6 @@ import io.quorummq.core.file.TextFile;
 import java.io.IOException;
 import java.io.StreamTokenizer;
 import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
@@ -37,7 +36,7 @@ public final class LoginConfig {
      */
     public static List<LoginModuleEntry> read(Path file, Path home) {
         try {
-            var text = new Placeholders(home).fill(text(file).replace("${/}", "/"));
+            var text = new Placeholders(home).fill(TextFile.read(file).replace("${/}", "/"));
             var configuration = parse(file, text);
             var modules = new ArrayList<LoginModuleEntry>();
             moduleLines(text).forEach((domain, lines) -> {
@@ -54,16 +53,6 @@ public final class LoginConfig {
             var reason =
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
             throw new ConfigurationException(file + " cannot be parsed: " + reason.replaceAll("\\s+", " "), e);
-        }
-    }
-
-    /** Reads the file leniently, because the JDK accepts invalid UTF-8, for example in an old comment. */
-    private static String text(Path file) throws IOException {
-        var bytes = Files.readAllBytes(file);
-        try {
-            return TextFile.decode(bytes);
-        } catch (CharacterCodingException e) {
-            return new String(bytes, UTF_8);
         }
     }
 

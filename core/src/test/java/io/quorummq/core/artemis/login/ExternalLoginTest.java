@@ -215,8 +215,7 @@ final class ExternalLoginTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             UTF-8      | true  | shop = %s
             UTF-16LE   | true  | shop = %s
-            UTF-16BE   | false | shop = %s
-            ISO-8859-1 | false | shop = %s
+            UTF-16BE   | true  | shop = %s
             UTF-8      | false | `shop = dora, %s `
             UTF-8      | false | shop = "dora, %s"
             UTF-8      | false | shop = "dora", "%s"

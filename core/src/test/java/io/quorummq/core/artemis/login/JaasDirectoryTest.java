@@ -153,8 +153,7 @@ final class JaasDirectoryTest {
             UTF-8      | false | shöp = dora,alice
             UTF-8      | true  | shöp = alice
             UTF-16LE   | true  | shöp = alice
-            UTF-16BE   | false | shöp = alice
-            ISO-8859-1 | false | shöp = alice
+            UTF-16BE   | true  | shöp = alice
             UTF-8      | false | shöp = dora, alice
             UTF-8      | false | `shöp = alice `
             UTF-8      | false | shöp = "dora, alice"

@@ -45,12 +45,14 @@
     <released-0.4.0-artemis.version>2.57.0</released-0.4.0-artemis.version>
     <activemq-client.version>5.19.12</activemq-client.version>
     <ratis.version>3.3.0</ratis.version>
+    <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <netty.version>4.1.142.Final</netty.version>
     <jetty.version>12.1.16</jetty.version>
     <jersey.version>3.1.12</jersey.version>
     <jackson.version>2.22.4</jackson.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <commons-text.version>1.15.0</commons-text.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.17.0</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -275,6 +277,12 @@
         <artifactId>ratis-metrics-api</artifactId>
         <version>${ratis.version}</version>
       </dependency>
+      <!-- The version that Ratis uses. The CMQ bridge uses its protobuf. -->
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-thirdparty-misc</artifactId>
+        <version>${ratis-thirdparty.version}</version>
+      </dependency>
       <!-- Qpid JMS asks for an older version than Artemis needs. -->
       <dependency>
         <groupId>org.apache.qpid</groupId>
@@ -320,6 +328,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-text</artifactId>
         <version>${commons-text.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

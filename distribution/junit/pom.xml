@@ -134,6 +134,7 @@
                   <include>io.quorummq:tools</include>
                   <include>io.quorummq:rules</include>
                   <include>com.fasterxml.jackson.core:jackson-core</include>
+                  <include>com.fasterxml.jackson.jr:jackson-jr-objects</include>
                   <include>org.eclipse.jetty:jetty-alpn-client</include>
                   <include>org.eclipse.jetty:jetty-client</include>
                   <include>org.eclipse.jetty:jetty-http</include>

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.definitions;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.core.json.Json;
 import io.quorummq.core.topic.WebhookUrls;
 import io.quorummq.rest.api.AttributeSchemas;
@@ -138,7 +136,7 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
         if (value instanceof Map<?, ?> object) {
             var sorted = new TreeMap<String, Object>();
             object.forEach((name, item) -> sorted.put(name.toString(), item));
-            return new String(Json.bytes(sorted), UTF_8);
+            return Json.text(sorted);
         }
         if (value instanceof Boolean flag) {
             return flag ? "1" : "0";

@@ -5,10 +5,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.JsonTokenId;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import io.quorummq.core.json.JsonTreeReader;
+import io.quorummq.core.json.Json;
 import io.quorummq.rest.header.PercentEncoding;
 import io.quorummq.rest.json.JsonValues;
 import java.io.IOException;
@@ -29,7 +30,6 @@ final class JsonBody {
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build();
-    private static final JsonTreeReader TREE = JsonTreeReader.keepingNullMembers(JsonBody::number, JsonBody::number);
 
     private JsonBody() {}
 
@@ -47,15 +47,8 @@ final class JsonBody {
             return Map.of();
         }
         var text = PercentEncoding.utf8(body).orElseThrow(() -> invalid("it is not UTF-8"));
-        try (var json = new StrictParser(JSON.createParser(text))) {
-            if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw invalid("it is another kind of value");
-            }
-            var members = TREE.object(json);
-            if (json.nextToken() != null) {
-                throw invalid("more text follows the object");
-            }
-            return members;
+        try {
+            return Json.parse(new StrictParser(JSON.createParser(text)));
         } catch (JsonProcessingException e) {
             // The parser's message is not passed on, because it refers to the parser's own settings.
             var at = e.getLocation();
@@ -65,7 +58,7 @@ final class JsonBody {
                             : "syntax error or repeated member at line " + at.getLineNr() + ", column "
                                     + at.getColumnNr());
         } catch (IOException e) {
-            throw new UncheckedIOException("failed to read JSON from memory; this is an internal error", e);
+            throw invalid(String.valueOf(e.getMessage()));
         }
     }
 
@@ -102,15 +95,11 @@ final class JsonBody {
         return line;
     }
 
-    private static Object number(JsonParser json) throws IOException {
-        return new NumberLiteral(json.getText(), json.currentToken() == JsonToken.VALUE_NUMBER_INT);
-    }
-
     private static Problem invalid(String reason) {
         return ProblemType.INVALID_REQUEST.because("The request body must be one JSON object (" + reason + ")");
     }
 
-    /** Rejects the values that would otherwise be dropped or changed silently. */
+    /** Rejects the values that would otherwise be changed silently, and presents each number as a {@link NumberLiteral}. */
     private static final class StrictParser extends JsonParserDelegate {
         StrictParser(JsonParser parser) {
             super(parser);
@@ -126,7 +115,23 @@ final class JsonBody {
                     && !JsonValues.wellFormed(getText()).equals(getText())) {
                 throw invalid("a string has an unpaired surrogate, at " + position());
             }
-            return token;
+            return token != null && token.isNumeric() ? JsonToken.VALUE_EMBEDDED_OBJECT : token;
+        }
+
+        @Override
+        public @Nullable JsonToken nextValue() throws IOException {
+            var token = nextToken();
+            return token == JsonToken.FIELD_NAME ? nextToken() : token;
+        }
+
+        @Override
+        public int currentTokenId() {
+            return currentToken().isNumeric() ? JsonTokenId.ID_EMBEDDED_OBJECT : super.currentTokenId();
+        }
+
+        @Override
+        public Object getEmbeddedObject() throws IOException {
+            return new NumberLiteral(getText(), hasToken(JsonToken.VALUE_NUMBER_INT));
         }
 
         private String position() {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorDetails;
 import io.quorummq.core.ErrorTexts;
@@ -10,8 +8,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.json.JsonValues;
 import io.quorummq.rest.request.ApiResponse;
 import io.quorummq.rest.request.PeerResponseCodec;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -25,7 +22,7 @@ import java.util.regex.Pattern;
  * require. Nodes use the same format for responses to forwarded requests.
  */
 public final class JsonResponseCodec implements PeerResponseCodec {
-    private static final JsonFactory JSON = new JsonFactory();
+
     private static final int CODE_BEGINS = "{\"code\":".length();
     private static final Pattern REFUSAL = Pattern.compile("(?:\\((\\d{4})\\) )?\\((\\d{5})\\)(.*)", Pattern.DOTALL);
     private static final int API_ERRORS_FROM = 4400;
@@ -58,31 +55,21 @@ public final class JsonResponseCodec implements PeerResponseCodec {
     @Override
     public byte[] write(Reply reply, long requestId, long clientRequestId) {
         var code = reply.outcome().code();
-        try (var bytes = new ByteArrayBuilder(256);
-                var json = JSON.createGenerator(bytes)) {
-            json.writeStartObject();
-            if (gatewayErrors && code >= API_ERRORS_FROM && code <= API_ERRORS_TO) {
-                json.writeNumberField("code", CmqError.INVALID_PARAMETERS.code());
-                json.writeStringField("message", JsonValues.wellFormed("(" + code + ") " + reply.message()));
-            } else {
-                json.writeNumberField("code", code);
-                json.writeStringField("message", JsonValues.wellFormed(reply.message()));
-            }
-            if (reply.outcome() == CmqError.SUCCESS) {
-                json.writeStringField("codeDesc", "Success");
-            }
-            json.writeStringField("requestId", Long.toString(requestId));
-            json.writeFieldName("clientRequestId");
-            json.writeNumber(Long.toUnsignedString(clientRequestId));
-            JsonValues.writeMembers(reply.members(), json);
-            json.writeEndObject();
-            json.flush();
-            return bytes.toByteArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "failed to serialize the response to request " + requestId + " as JSON; this is an internal error",
-                    e);
+        var isFromGateway = gatewayErrors && code >= API_ERRORS_FROM && code <= API_ERRORS_TO;
+        var members = new LinkedHashMap<String, Object>();
+        members.put("code", isFromGateway ? CmqError.INVALID_PARAMETERS.code() : code);
+        members.put("message", isFromGateway ? "(" + code + ") " + reply.message() : reply.message());
+        if (reply.outcome() == CmqError.SUCCESS) {
+            members.put("codeDesc", "Success");
         }
+        members.put("requestId", Long.toString(requestId));
+        members.put(
+                "clientRequestId",
+                clientRequestId >= 0
+                        ? (Object) clientRequestId
+                        : new BigInteger(Long.toUnsignedString(clientRequestId)));
+        members.putAll(reply.members());
+        return JsonValues.bytes(members);
     }
 
     @Override

@@ -60,10 +60,14 @@ final class V3RequestHandler {
      * Flattens a JSON value into parameters. For example, {@code {"Filters": [{"Name": "x"}]}} becomes
      * {@code filters.0.Name=x}.
      */
-    private static void flatten(String name, Object value, Map<String, String> flat) {
+    private static void flatten(String name, @Nullable Object value, Map<String, String> flat) {
+        if (value == null) {
+            return;
+        }
         if (value instanceof Map<?, ?> members) {
             members.forEach((member, inner) -> flatten(name + "." + member, inner, flat));
-        } else if (value instanceof List<?> elements) {
+        } else if (value instanceof List<?> list) {
+            var elements = list.stream().filter(Objects::nonNull).toList();
             for (var i = 0; i < elements.size(); i++) {
                 flatten(name + "." + i, elements.get(i), flat);
             }

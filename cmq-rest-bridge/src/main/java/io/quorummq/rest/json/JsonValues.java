@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import io.quorummq.core.CmqError;
-import io.quorummq.core.json.JsonTreeReader;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.json.Json;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 
-/** Converts between JSON and maps, lists, strings, integers and booleans. */
+/** The limits of the JSON that the HTTP APIs read, and the escapes of the JSON that they write. */
 public final class JsonValues {
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -24,9 +26,10 @@ public final class JsonValues {
                     .maxTokenCount(100_000)
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
+            .addDecorator((factory, generator) -> new WellFormedGenerator(generator))
             .build();
-    private static final JsonTreeReader TREE =
-            JsonTreeReader.omittingNulls(JsonParser::getNumberValue, JsonParser::getText);
+    private static final JsonFactory ASCII =
+            JSON.rebuild().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
     /** Responses of other nodes contain property names that clients chose, and are as large as their limits allow. */
     private static final JsonFactory RESPONSES = JsonFactory.builder()
@@ -37,88 +40,51 @@ public final class JsonValues {
                     .build())
             .build();
 
-    private static final JsonTreeReader RESPONSE_TREE =
-            JsonTreeReader.omittingNulls(JsonParser::getNumberValue, JsonParser::getDoubleValue);
-
     private JsonValues() {}
 
-    /**
-     * Parses a JSON object, omitting null values. Any input other than exactly one object is rejected with 4000/10420.
-     */
+    /** Parses a JSON object. Any input other than exactly one object is rejected with 4000/10420. */
     public static Map<String, Object> parse(byte[] text) {
-        return parse(text, JSON, TREE);
+        try {
+            return Json.parse(new JsonParserDelegate(JSON.createParser(text)) {
+                /** A client may give a number as a text, whose digits must stay. */
+                @Override
+                public NumberType getNumberType() throws IOException {
+                    return hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? NumberType.BIG_DECIMAL : super.getNumberType();
+                }
+            });
+        } catch (IOException | NumberFormatException e) {
+            throw notAnObject(text);
+        }
     }
 
     /** Works like {@link #parse}, for a response that a node wrote. A number with a fraction becomes a double. */
     public static Map<String, Object> parseResponse(byte[] text) {
-        return parse(text, RESPONSES, RESPONSE_TREE);
+        try {
+            return Json.parse(RESPONSES.createParser(text));
+        } catch (IOException e) {
+            throw notAnObject(text);
+        }
     }
 
-    private static Map<String, Object> parse(byte[] text, JsonFactory factory, JsonTreeReader tree) {
-        try (var json = factory.createParser(text)) {
-            if (json.nextToken() == JsonToken.START_OBJECT) {
-                var members = tree.object(json);
-                if (json.nextToken() == null) {
-                    return members;
-                }
-            }
-        } catch (IOException refusedBelow) {
-            // The parser's message is not passed on, because it refers to the parser's own settings.
-        }
-        throw CmqError.CANNOT_PARSE.because("body", text.length + " bytes", "one JSON object");
+    /** The parser's message is not passed on, because it refers to the parser's own settings. */
+    private static CmqException notAnObject(byte[] text) {
+        return CmqError.CANNOT_PARSE.because("body", text.length + " bytes", "one JSON object");
     }
 
     public static byte[] bytes(Map<String, ?> members) {
-        try (var bytes = new ByteArrayBuilder(256);
-                var json = JSON.createGenerator(bytes)) {
-            write(members, json);
-            json.flush();
-            return bytes.toByteArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException("failed to write JSON to memory; this is an internal error", e);
-        }
+        return Json.bytes(members, JSON);
     }
 
     /** Returns the members as a JSON object that consists of printable ASCII characters only. */
     public static String ascii(Map<?, ?> members) {
-        var text = new StringWriter();
-        try (var json = JSON.createGenerator(text).setHighestNonEscapedChar('~')) {
-            write(members, json);
-        } catch (IOException e) {
-            throw new UncheckedIOException("failed to write JSON to memory; this is an internal error", e);
-        }
-        return text.toString().replace("\u007f", "\\u007F"); // Jackson never escapes DEL.
+        return new String(Json.bytes(members, ASCII), US_ASCII)
+                .replace("\u007f", "\\u007F"); // Jackson never escapes DEL.
     }
 
     /** Returns the objects in the list with the given name, or an empty list if there is no such list. */
     @SuppressWarnings("unchecked") // Lists in replies always have this type.
     public static List<Map<String, Object>> objects(Map<String, Object> members, String name) {
         return (List<Map<String, Object>>) members.getOrDefault(name, List.of());
-    }
-
-    public static void writeMembers(Map<?, ?> members, JsonGenerator json) throws IOException {
-        for (var member : members.entrySet()) {
-            json.writeFieldName(wellFormed((String) member.getKey()));
-            write(member.getValue(), json);
-        }
-    }
-
-    private static void write(Object value, JsonGenerator json) throws IOException {
-        if (value instanceof String text) {
-            json.writeString(wellFormed(text));
-        } else if (value instanceof Map<?, ?> members) {
-            json.writeStartObject();
-            writeMembers(members, json);
-            json.writeEndObject();
-        } else if (value instanceof List<?> elements) {
-            json.writeStartArray();
-            for (var element : elements) {
-                write(element, json);
-            }
-            json.writeEndArray();
-        } else {
-            json.writePOJO(value);
-        }
     }
 
     /**
@@ -135,5 +101,21 @@ public final class JsonValues {
             }
         }
         return text;
+    }
+
+    private static final class WellFormedGenerator extends JsonGeneratorDelegate {
+        WellFormedGenerator(JsonGenerator generator) {
+            super(generator);
+        }
+
+        @Override
+        public void writeFieldName(String name) throws IOException {
+            super.writeFieldName(wellFormed(name));
+        }
+
+        @Override
+        public void writeString(String text) throws IOException {
+            super.writeString(wellFormed(text));
+        }
     }
 }

@@ -4,15 +4,12 @@ package io.quorummq.rest.push;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.rest.header.MessageHeaders;
 import io.quorummq.rest.header.TraceHeaders;
 import io.quorummq.rest.json.JsonValues;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -110,24 +107,22 @@ record CloudEvent(
     /** Returns the event in structured mode, as a single JSON object. */
     byte[] json() {
         var text = CmqEnvelope.wellFormed(body.text());
-        try (var bytes = new ByteArrayBuilder(text.length() + 512);
-                var json = JSON.createGenerator(bytes)) {
-            json.writeStartObject();
-            for (var attribute : attributes.entrySet()) {
-                json.writeStringField(attribute.getKey(), attribute.getValue());
-            }
-            JsonValues.writeMembers(extensions(), json);
-            json.writeStringField("datacontenttype", dataType);
-            writeData(text, json);
-            json.writeEndObject();
-            json.flush();
-            return bytes.toByteArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "failed to serialize event " + attributes.get("id") + " as JSON"
-                            + " for a push request; this is an internal error",
-                    e);
+        var members = new LinkedHashMap<String, Object>(attributes);
+        members.putAll(extensions());
+        members.put("datacontenttype", dataType);
+        if (body.isBase64()) {
+            members.put("data_base64", text);
+        } else if (!JSON_TYPE.matcher(dataType).matches()) {
+            members.put("data", text);
+        } else if (isJson(text)) {
+            // The body becomes the last member as it is, with its own digits and spaces.
+            var others = new String(JsonValues.bytes(members), UTF_8);
+            return (others.substring(0, others.length() - 1) + ",\"data\":" + text + "}").getBytes(UTF_8);
+        } else {
+            // The producer declared the wrong type. As a string, the body would be mistaken for a JSON value.
+            members.put("data_base64", data());
         }
+        return JsonValues.bytes(members);
     }
 
     /** Returns the metadata as extension attributes. These cannot be objects, so the properties become JSON text. */
@@ -147,19 +142,5 @@ record CloudEvent(
                     Instant.ofEpochSecond(Math.min(seconds, SECONDS_MAX)).toString());
         }
         return extensions;
-    }
-
-    private void writeData(String text, JsonGenerator json) throws IOException {
-        if (body.isBase64()) {
-            json.writeStringField("data_base64", text);
-        } else if (!JSON_TYPE.matcher(dataType).matches()) {
-            json.writeStringField("data", text);
-        } else if (isJson(text)) {
-            json.writeFieldName("data");
-            json.writeRawValue(text);
-        } else {
-            // The producer declared the wrong type. As a string, the body would be mistaken for a JSON value.
-            json.writeBinaryField("data_base64", data());
-        }
     }
 }

@@ -3,18 +3,14 @@ package io.quorummq.rest.push;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.rest.json.JsonValues;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Builds a push request body in CMQ's JSON format, which contains the message body and its origin. */
 final class CmqEnvelope {
-    private static final JsonFactory JSON = new JsonFactory();
 
     private CmqEnvelope() {}
 
@@ -29,28 +25,18 @@ final class CmqEnvelope {
             Map<String, Object> metadata,
             Subscription subscription,
             String topicOwner) {
-        try (var bytes = new ByteArrayBuilder(body.text().length() + 256);
-                var json = JSON.createGenerator(bytes)) {
-            json.writeStartObject();
-            json.writeStringField("TopicOwner", topicOwner);
-            json.writeStringField("topicName", subscription.topic().value());
-            json.writeStringField("subscriptionName", subscription.name().value());
-            json.writeStringField("msgId", message.id().toString());
-            json.writeStringField("msgBody", wellFormed(body.text()));
-            if (body.isBase64()) {
-                json.writeStringField("msgBodyEncoding", "base64");
-            }
-            json.writeNumberField("publishTime", message.published().getEpochSecond());
-            JsonValues.writeMembers(metadata, json);
-            json.writeEndObject();
-            json.flush();
-            return bytes.toByteArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "failed to serialize message " + message.id() + " as JSON"
-                            + " for a push request; this is an internal error",
-                    e);
+        var members = new LinkedHashMap<String, Object>();
+        members.put("TopicOwner", topicOwner);
+        members.put("topicName", subscription.topic().value());
+        members.put("subscriptionName", subscription.name().value());
+        members.put("msgId", message.id().toString());
+        members.put("msgBody", wellFormed(body.text()));
+        if (body.isBase64()) {
+            members.put("msgBodyEncoding", "base64");
         }
+        members.put("publishTime", message.published().getEpochSecond());
+        members.putAll(metadata);
+        return JsonValues.bytes(members);
     }
 
     /** Replaces unpaired surrogates, which a JMS text can contain but JSON cannot. */

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.core.json.Json;
 import java.math.BigDecimal;
 import java.util.Base64;
@@ -36,7 +34,7 @@ record PropertyParser(CommandLine command) {
             }
             types.put(name, type);
         }
-        return Map.of("properties", json(values), "propertyTypes", json(types));
+        return Map.of("properties", Json.text(values), "propertyTypes", Json.text(types));
     }
 
     private Object value(String word, String type, String text) {
@@ -98,9 +96,5 @@ record PropertyParser(CommandLine command) {
 
     private ParameterException invalid(String word, String problem) {
         return new ParameterException(command, "--property " + word + ": " + problem);
-    }
-
-    private static String json(Map<String, ?> members) {
-        return new String(Json.bytes(members), UTF_8);
     }
 }

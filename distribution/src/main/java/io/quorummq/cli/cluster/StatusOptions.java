@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.cli.client.ClusterOptions;
 import io.quorummq.cli.client.RestClient;
 import io.quorummq.cli.output.CliErrorHandler;
@@ -47,7 +45,7 @@ final class StatusOptions {
             return printStopCheck(status, StopCheck.of(status, stopped), out);
         }
         if (isJson) {
-            out.println(new String(Json.bytes(overview.members()), UTF_8));
+            out.println(Json.text(overview.members()));
         } else {
             ClusterReportPrinter.print(status, Terminal.ofThisProcess(), out);
             Optional.ofNullable(overview.placement())
@@ -60,7 +58,7 @@ final class StatusOptions {
         if (isJson) {
             var members = new ClusterOverview(status, null).members();
             members.put("canStop", check.members());
-            out.println(new String(Json.bytes(members), UTF_8));
+            out.println(Json.text(members));
         } else {
             check.print(out);
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cmqclient;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -16,13 +17,13 @@ final class CmqClientCall {
     static final String CONTENT_TYPE = "application/x-www-form-urlencoded";
 
     /** Enough for sixteen bodies totaling one megabyte with every byte escaped, plus the rest of the response. */
-    private static final int ANSWER_BYTES_MAX = 16 << 20;
+    static final int ANSWER_BYTES_MAX = 16 << 20;
 
     private final String action;
     private final URI endpoint;
     private final byte[] form;
     private final Duration timeout;
-    private final GrowableByteArray response = new GrowableByteArray(512);
+    private final ByteArrayOutputStream response = new ByteArrayOutputStream(512);
     private final CompletableFuture<CmqReply> reply = new CompletableFuture<>();
 
     CmqClientCall(String action, URI endpoint, byte[] form, Duration timeout) {
@@ -45,11 +46,13 @@ final class CmqClientCall {
     }
 
     void add(ByteBuffer content) throws IOException {
-        if (response.length() + content.remaining() > ANSWER_BYTES_MAX) {
+        if (response.size() + content.remaining() > ANSWER_BYTES_MAX) {
             throw new IOException("the response is longer than " + ANSWER_BYTES_MAX
                     + " bytes, the most that this CMQ client accepts");
         }
-        response.add(content);
+        var bytes = new byte[content.remaining()];
+        content.get(bytes);
+        response.writeBytes(bytes);
     }
 
     void end(int status) {
@@ -59,8 +62,8 @@ final class CmqClientCall {
             return;
         }
         try {
-            reply.complete(CmqReply.parse(response.array(), response.length()));
-        } catch (IOException e) {
+            reply.complete(CmqReply.parse(response.toByteArray()));
+        } catch (IllegalArgumentException e) {
             reply.completeExceptionally(
                     new CmqTransportException(action, endpoint, "not a CMQ response: " + e.getMessage(), e));
         }

@@ -2,19 +2,17 @@
 package io.quorummq.rest.action.queue;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.json.Json;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Parses and formats CMQ's dead-letter policy, which is a string containing a JSON object in both requests and
@@ -35,20 +33,10 @@ final class DeadLetterParams {
 
     /** Parses a policy. Fails with 4000/10710 unless the text is exactly one JSON object. */
     static DeadLetterPolicy parse(String text) {
-        try (var json = JSON.createParser(text)) {
-            if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw CmqError.DEAD_LETTER_NOT_JSON.because("deadLetterPolicy", text);
-            }
-            var members = new HashMap<String, Object>();
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                var name = json.currentName();
-                json.nextToken();
-                members.put(name, value(json));
-                json.skipChildren();
-            }
-            if (json.nextToken() != null) {
-                throw CmqError.DEAD_LETTER_NOT_JSON.because("deadLetterPolicy", text);
-            }
+        try {
+            var members = Json.parse(JSON.createParser(text));
+            members.values().removeIf(Objects::isNull);
+            members.replaceAll((name, value) -> value instanceof Integer number ? (Object) number.longValue() : value);
             return policy(members);
         } catch (IOException notJson) {
             throw CmqError.DEAD_LETTER_NOT_JSON.because("deadLetterPolicy", text);
@@ -74,39 +62,16 @@ final class DeadLetterParams {
 
     /** Formats a policy as CMQ reports it, with the ID of the dead-letter queue. */
     static String toJson(DeadLetterPolicy policy, String targetId) {
-        var text = new StringWriter();
-        try (var json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            json.writeStringField(QUEUE, targetId);
-            if (policy instanceof DeadLetterPolicy.ByReceiveCount count) {
-                json.writeNumberField(POLICY, 0);
-                json.writeNumberField(COUNT, count.maxReceiveCount());
-            } else if (policy instanceof DeadLetterPolicy.ByAge age) {
-                json.writeNumberField(POLICY, 1);
-                json.writeNumberField(AGE, age.maxTimeToLive().toSeconds());
-            }
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "writing to memory failed while encoding a dead-letter policy as JSON; this is an internal error",
-                    e);
+        var members = new LinkedHashMap<String, Object>();
+        members.put(QUEUE, targetId);
+        if (policy instanceof DeadLetterPolicy.ByReceiveCount count) {
+            members.put(POLICY, 0);
+            members.put(COUNT, count.maxReceiveCount());
+        } else if (policy instanceof DeadLetterPolicy.ByAge age) {
+            members.put(POLICY, 1);
+            members.put(AGE, age.maxTimeToLive().toSeconds());
         }
-        return text.toString();
-    }
-
-    /**
-     * Returns the current JSON value. An array, an object, null or a fraction yields a value that is invalid for every
-     * member of a policy.
-     */
-    private static Object value(JsonParser json) throws IOException {
-        return switch (json.currentToken()) {
-            case VALUE_STRING -> json.getText();
-            case VALUE_NUMBER_INT ->
-                json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-                        ? json.getText() + " as a number"
-                        : (Object) json.getLongValue();
-            default -> json.currentToken();
-        };
+        return Json.text(members);
     }
 
     private static int number(Map<String, Object> members, String name) {

@@ -1,87 +1,84 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import java.io.ByteArrayOutputStream;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes JSON objects as maps, lists, strings, longs, doubles and booleans. Members whose value is null are
- * kept in the map.
+ * Reads and writes JSON objects as maps, lists, strings, numbers, booleans and null. Other values are written as
+ * strings. It uses Jackson jr, because initializing an {@code ObjectMapper} would slow down every short command.
  */
 public final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
-    private static final JsonTreeReader TREE =
-            JsonTreeReader.keepingNullMembers(JsonParser::getLongValue, JsonParser::getDoubleValue);
+    private static final JSON VALUES = JSON.builder()
+            .enable(JSON.Feature.WRITE_NULL_PROPERTIES)
+            .disable(
+                    JSON.Feature.HANDLE_JAVA_BEANS,
+                    JSON.Feature.FAIL_ON_DUPLICATE_MAP_KEYS,
+                    JSON.Feature.USE_DEFERRED_MAPS)
+            .build();
 
     private Json() {}
 
     /** Parses a JSON object, or throws {@link IllegalArgumentException} if the bytes are not one. */
     public static Map<String, Object> parse(byte[] bytes) {
-        try (var parser = FACTORY.createParser(bytes)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("the input is not a JSON object");
-            }
-            var object = object(parser);
-            if (parser.nextToken() != null) {
-                throw new IllegalArgumentException("unexpected content after the JSON object");
-            }
-            return object;
+        try {
+            return parse(VALUES.getStreamingFactory().createParser(bytes));
         } catch (IOException e) {
             throw new IllegalArgumentException("invalid JSON: " + e.getMessage(), e);
         }
     }
 
-    /** Serializes an object using {@link #write}. */
-    public static byte[] bytes(Map<String, ?> members) {
-        var bytes = new ByteArrayOutputStream();
-        try (var generator = FACTORY.createGenerator(bytes)) {
-            write(generator, members);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /** Reads exactly one object with a parser that has its own limits or syntax, and closes the parser. */
+    public static Map<String, Object> parse(JsonParser parser) throws IOException {
+        try (parser) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("the input is not a JSON object");
+            }
+            var object = object(parser);
+            if (parser.nextToken() != null) {
+                throw new IOException("more text follows the JSON object");
+            }
+            return object;
         }
-        return bytes.toByteArray();
     }
 
-    /** Reads the object at whose start token the parser is positioned. */
+    /** Reads the object at whose start token the parser is positioned, into a map that the caller may change. */
     public static Map<String, Object> object(JsonParser parser) throws IOException {
-        return TREE.object(parser);
+        var members = VALUES.mapFrom(parser);
+        return members.isEmpty() ? new LinkedHashMap<>() : members;
     }
 
-    /**
-     * Writes maps, lists, numbers, booleans and null as the corresponding JSON values, and any other value as a string.
-     */
-    public static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-        if (value instanceof Map<?, ?> object) {
-            json.writeStartObject();
-            for (var member : object.entrySet()) {
-                json.writeFieldName(String.valueOf(member.getKey()));
-                write(json, member.getValue());
-            }
-            json.writeEndObject();
-        } else if (value instanceof List<?> items) {
-            json.writeStartArray();
-            for (var item : items) {
-                write(json, item);
-            }
-            json.writeEndArray();
-        } else if (value instanceof Long || value instanceof Integer) {
-            json.writeNumber(((Number) value).longValue());
-        } else if (value instanceof Number number) {
-            json.writeNumber(number.doubleValue());
-        } else if (value instanceof Boolean truth) {
-            json.writeBoolean(truth);
-        } else if (value == null) {
-            json.writeNull();
-        } else {
-            json.writeString(value.toString());
+    public static byte[] bytes(Map<String, ?> members) {
+        return bytes(members, VALUES.getStreamingFactory());
+    }
+
+    /** Serializes an object with the factory's escapes. */
+    public static byte[] bytes(Map<?, ?> members, JsonFactory factory) {
+        try (var bytes = new ByteArrayBuilder(256);
+                var generator = factory.createGenerator(bytes)) {
+            write(generator, members);
+            return bytes.toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException("failed to write JSON to memory; this is an internal error", e);
         }
+    }
+
+    public static String text(Map<String, ?> members) {
+        return new String(bytes(members), UTF_8);
+    }
+
+    /** Writes a value and flushes the generator. */
+    public static void write(JsonGenerator generator, Object value) throws IOException {
+        VALUES.write(value, generator);
     }
 }

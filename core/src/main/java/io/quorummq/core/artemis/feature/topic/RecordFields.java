@@ -2,16 +2,15 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.quorummq.core.json.JsonTreeReader;
+import io.quorummq.core.json.Json;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The stored JSON form of a topic or subscription, which maps field names to lists of strings. Readers ignore unknown
@@ -19,16 +18,16 @@ import java.util.Optional;
  */
 final class RecordFields {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final JsonTreeReader TREE = JsonTreeReader.omittingNulls(JsonParser::getText, JsonParser::getText);
 
     private final Map<String, List<String>> texts = new LinkedHashMap<>();
 
     static RecordFields parse(String record) {
         var fields = new RecordFields();
-        try (var json = JSON.createParser(record)) {
-            json.nextToken();
-            for (var field : TREE.object(json).entrySet()) {
-                List<?> values = field.getValue() instanceof List<?> list ? list : List.of(field.getValue());
+        try {
+            for (var field : Json.parse(JSON.createParser(record)).entrySet()) {
+                List<?> values = field.getValue() instanceof List<?> list
+                        ? list
+                        : Stream.ofNullable(field.getValue()).toList();
                 fields.texts.put(
                         field.getKey(), values.stream().map(String::valueOf).toList());
             }
@@ -93,20 +92,6 @@ final class RecordFields {
     /** Returns the record in its stored JSON form. */
     @Override
     public String toString() {
-        var text = new StringWriter();
-        try (var json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            for (var field : texts.entrySet()) {
-                json.writeArrayFieldStart(field.getKey());
-                for (var value : field.getValue()) {
-                    json.writeString(value);
-                }
-                json.writeEndArray();
-            }
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new IllegalStateException(e); // Cannot happen, because the output is in memory.
-        }
-        return text.toString();
+        return Json.text(texts);
     }
 }

@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.catalog;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import io.quorummq.core.json.JsonTreeReader;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.json.Json;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.tenant.TenantName;
-import java.io.IOException;
-import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -27,51 +26,43 @@ import java.util.stream.Stream;
  * from the queue itself.
  */
 final class QueueRecordJson {
-    private static final JsonFactory JSON = new JsonFactory();
-    private static final JsonTreeReader TREE = JsonTreeReader.omittingNulls(JsonParser::getText, JsonParser::getText);
 
     private QueueRecordJson() {}
 
-    static String write(QueueRecord queue) throws IOException {
+    static String write(QueueRecord queue) {
         var attributes = queue.attributes();
-        var text = new StringWriter();
-        try (var json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            json.writeNumberField("created", queue.created().getEpochSecond());
-            json.writeNumberField("modified", queue.modified().getEpochSecond());
-            json.writeNumberField("maxMessages", attributes.maxMessages());
-            json.writeNumberField("pollingWait", attributes.pollingWait().toSeconds());
-            json.writeNumberField(
-                    "visibilityTimeout", attributes.visibilityTimeout().toSeconds());
-            json.writeNumberField("maxMessageBytes", attributes.maxMessageBytes());
-            json.writeNumberField("retention", attributes.retention().toSeconds());
-            json.writeNumberField("rewind", attributes.rewind().toSeconds());
-            for (var set : new TreeMap<>(attributes.optional()).entrySet()) {
-                json.writeNumberField(set.getKey().parameter(), set.getValue());
-            }
-            if (attributes.trace()) {
-                json.writeBooleanField("trace", true);
-            }
-            if (attributes.deadLetterPolicy().isPresent()) {
-                var policy = attributes.deadLetterPolicy().get();
-                json.writeStringField("deadLetterQueue", policy.target().value());
-                if (policy instanceof DeadLetterPolicy.ByReceiveCount byCount) {
-                    json.writeNumberField("maxReceiveCount", byCount.maxReceiveCount());
-                } else if (policy instanceof DeadLetterPolicy.ByAge byAge) {
-                    json.writeNumberField("maxTimeToLive", byAge.maxTimeToLive().toSeconds());
-                }
-            }
-            json.writeEndObject();
+        var members = new LinkedHashMap<String, Object>();
+        members.put("created", queue.created().getEpochSecond());
+        members.put("modified", queue.modified().getEpochSecond());
+        members.put("maxMessages", attributes.maxMessages());
+        members.put("pollingWait", attributes.pollingWait().toSeconds());
+        members.put("visibilityTimeout", attributes.visibilityTimeout().toSeconds());
+        members.put("maxMessageBytes", attributes.maxMessageBytes());
+        members.put("retention", attributes.retention().toSeconds());
+        members.put("rewind", attributes.rewind().toSeconds());
+        for (var set : new TreeMap<>(attributes.optional()).entrySet()) {
+            members.put(set.getKey().parameter(), set.getValue());
         }
-        return text.toString();
+        if (attributes.trace()) {
+            members.put("trace", true);
+        }
+        if (attributes.deadLetterPolicy().isPresent()) {
+            var policy = attributes.deadLetterPolicy().get();
+            members.put("deadLetterQueue", policy.target().value());
+            if (policy instanceof DeadLetterPolicy.ByReceiveCount byCount) {
+                members.put("maxReceiveCount", byCount.maxReceiveCount());
+            } else if (policy instanceof DeadLetterPolicy.ByAge byAge) {
+                members.put("maxTimeToLive", byAge.maxTimeToLive().toSeconds());
+            }
+        }
+        return Json.text(members);
     }
 
     static QueueRecord read(QueueName name, String id, String text) {
         var fields = new HashMap<String, String>();
-        try (var json = JSON.createParser(text)) {
-            json.nextToken();
-            TREE.object(json).forEach((field, value) -> fields.put(field, value.toString()));
-        } catch (IOException e) {
+        try {
+            Json.parse(text.getBytes(UTF_8)).forEach((field, value) -> fields.put(field, String.valueOf(value)));
+        } catch (IllegalArgumentException e) {
             throw new IllegalStateException("the stored attributes of queue " + name + " cannot be read: " + text, e);
         }
         var attributes = new QueueAttributes(

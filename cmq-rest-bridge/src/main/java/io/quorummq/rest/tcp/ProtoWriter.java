@@ -5,15 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Map;
+import org.apache.commons.io.function.IORunnable;
+import org.apache.commons.io.function.Uncheck;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 
 /** Writes a protobuf message, field by field. */
 final class ProtoWriter {
+    private static final int BUFFER_BYTES = 64;
+
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final CodedOutputStream fields = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
 
     ProtoWriter number(int field, long value) {
-        varint((long) field << 3);
-        varint(value);
-        return this;
+        return write(() -> fields.writeInt64(field, value));
     }
 
     /** Writes a member of a reply as a numeric field. Replies hold ids as strings. */
@@ -22,29 +26,20 @@ final class ProtoWriter {
     }
 
     ProtoWriter text(int field, String value) {
-        return bytes(field, value.getBytes(UTF_8));
+        return write(() -> fields.writeByteArray(field, value.getBytes(UTF_8)));
     }
 
     ProtoWriter message(int field, ProtoWriter value) {
-        return bytes(field, value.toBytes());
-    }
-
-    ProtoWriter bytes(int field, byte[] value) {
-        varint((long) field << 3 | 2);
-        varint(value.length);
-        bytes.writeBytes(value);
-        return this;
+        return write(() -> fields.writeByteArray(field, value.toBytes()));
     }
 
     byte[] toBytes() {
+        write(fields::flush);
         return bytes.toByteArray();
     }
 
-    private void varint(long value) {
-        var rest = value;
-        for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-            bytes.write((int) (rest | 0x80));
-        }
-        bytes.write((int) rest);
+    private ProtoWriter write(IORunnable step) {
+        Uncheck.run(step);
+        return this;
     }
 }

@@ -2,7 +2,6 @@
 package io.quorummq.cli.option;
 
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -17,7 +16,6 @@ public record PointInTime(String text) {
             "A relative time (-90s, -30m, -2h, -3d), Unix seconds, a local time (2026-05-31T08:00), or"
                     + " a time with a zone (2026-05-31T08:00:00Z)";
 
-    private static final Pattern AGO = Pattern.compile("-([0-9]{1,9})([smhd])");
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}");
 
     /** The extended and the basic format of ISO 8601, with the separators that logs and {@code date} print. */
@@ -25,10 +23,8 @@ public record PointInTime(String text) {
             "(\\d{4})-?(\\d\\d)-?(\\d\\d)[T ](\\d\\d):?(\\d\\d)(?::?(\\d\\d(?:[.,]\\d{0,9})?))? ?(Z|UTC|[+-][\\d:]+)?");
 
     public Instant at(Instant now, ZoneId zone) {
-        var ago = AGO.matcher(text.toLowerCase(Locale.ROOT));
-        if (ago.matches()) {
-            return now.minus(Duration.parse(
-                    "d".equals(ago.group(2)) ? "P" + ago.group(1) + "D" : "PT" + ago.group(1) + ago.group(2)));
+        if (text.startsWith("-")) {
+            return now.minus(Units.duration(text.substring(1)).orElseThrow(this::invalid));
         }
         if (SECONDS.matcher(text).matches()) {
             return Instant.ofEpochSecond(Long.parseLong(text));

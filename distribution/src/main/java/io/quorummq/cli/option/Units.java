@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.option;
 
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -26,6 +28,13 @@ public enum Units {
         var amount = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
         var factor = amount.matches() ? factors.get(amount.group(2)) : null;
         return factor == null ? text : Long.toString(Long.parseLong(amount.group(1)) * factor);
+    }
+
+    /** Parses a duration that has a unit, such as {@code 30m}. */
+    public static Optional<Duration> duration(String text) {
+        return Optional.of(SECONDS.expand(text))
+                .filter(seconds -> !seconds.equals(text))
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
     }
 
     /** Formats a number with the largest unit that divides it, so that {@link #expand} returns the same number. */

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.util.NetUtil;
 import io.quorummq.core.ConfigurationException;
-import java.math.BigInteger;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
@@ -48,35 +50,27 @@ public final class TrustedProxies {
     }
 
     public boolean include(InetAddress source) {
-        var bytes = source.getAddress();
-        return ranges.stream().anyMatch(range -> range.contains(bytes));
+        return ranges.stream().anyMatch(range -> range.rule.matches(new InetSocketAddress(source, 0)));
     }
 
     /** Returns whether a range has all addresses of its IP version. */
     boolean includeEverySource() {
-        return ranges.stream().anyMatch(range -> range.hostBits == range.addressBytes * Byte.SIZE);
+        return ranges.stream().anyMatch(range -> range.prefixBits == 0);
     }
 
-    private record Range(int addressBytes, int hostBits, BigInteger network) {
+    private record Range(IpSubnetFilterRule rule, int prefixBits) {
         static Optional<Range> parse(String text) {
             var parts = text.split("/", 2);
-            var address = NetUtil.createByteArrayFromIpAddressString(parts[0]);
-            if (address == null || (parts.length > 1 && !parts[1].matches("[0-9]{1,3}"))) {
+            var address = NetUtil.createInetAddressFromIpAddressString(parts[0]);
+            if (address == null) {
                 return Optional.empty();
             }
-            var hostBits = parts.length > 1 ? address.length * Byte.SIZE - Integer.parseInt(parts[1]) : 0;
-            return hostBits < 0
-                    ? Optional.empty()
-                    : Optional.of(new Range(address.length, hostBits, networkOf(address, hostBits)));
-        }
-
-        boolean contains(byte[] address) {
-            return address.length == addressBytes
-                    && networkOf(address, hostBits).equals(network);
-        }
-
-        private static BigInteger networkOf(byte[] address, int hostBits) {
-            return new BigInteger(1, address).shiftRight(hostBits);
+            try {
+                var bits = parts.length > 1 ? Integer.parseInt(parts[1]) : address.getAddress().length * Byte.SIZE;
+                return Optional.of(new Range(new IpSubnetFilterRule(address, bits, IpFilterRuleType.ACCEPT), bits));
+            } catch (IllegalArgumentException invalidPrefix) {
+                return Optional.empty();
+            }
         }
     }
 }

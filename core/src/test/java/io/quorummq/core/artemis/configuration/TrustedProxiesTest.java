@@ -40,6 +40,11 @@ final class TrustedProxiesTest {
             0.0.0.0/0            | ::1           | false
             fd00::/8             | fdff::1       | true
             fd00::/8             | fe00::1       | false
+            fc00::/7             | fe80::1       | false
+            2001:db8::/32        | ffff:ffff::1  | false
+            2001:db8::5          | 2001:db8::5   | true
+            ::/0                 | fd00::1       | true
+            ::/0                 | 10.0.0.5      | false
             """)
     void sourceIsTrustedIfItIsInARange(String list, String source, boolean isTrusted) throws IOException {
         var configuration = read(ENABLED + LIST + list);

@@ -138,10 +138,7 @@ record BlockingTransport(CmqClientEndpoint endpoint, ClientLogin login, boolean 
 
     private static void read(HttpURLConnection http, CmqClientCall call) throws IOException {
         try (var in = http.getInputStream()) {
-            var buffer = new byte[BUFFER_BYTES];
-            for (var length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                call.add(ByteBuffer.wrap(buffer, 0, length));
-            }
+            call.add(ByteBuffer.wrap(in.readNBytes(CmqClientCall.ANSWER_BYTES_MAX + 1)));
         }
     }
 

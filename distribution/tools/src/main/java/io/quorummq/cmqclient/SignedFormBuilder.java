@@ -8,9 +8,11 @@ import io.quorummq.core.credential.HttpSignature;
 import io.quorummq.core.credential.SignatureMethod;
 import io.quorummq.core.credential.SignedRequest;
 import io.quorummq.rest.action.NativeRequests;
+import java.net.URLEncoder;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -81,21 +83,9 @@ final class SignedFormBuilder {
     }
 
     private static byte[] encoded(Map<String, String> parameters) {
-        int size = 0;
-        for (var parameter : parameters.entrySet()) {
-            size += parameter.getKey().length() + parameter.getValue().length() + 2;
-        }
-        var form = new GrowableByteArray(size + 64);
-        var first = true;
-        for (var parameter : parameters.entrySet()) {
-            if (!first) {
-                form.add('&');
-            }
-            first = false;
-            form.addFormEncoded(parameter.getKey().getBytes(UTF_8));
-            form.add('=');
-            form.addFormEncoded(parameter.getValue().getBytes(UTF_8));
-        }
-        return form.toArray();
+        var form = new StringJoiner("&");
+        parameters.forEach(
+                (name, value) -> form.add(URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value, UTF_8)));
+        return form.toString().getBytes(UTF_8);
     }
 }

@@ -3,9 +3,9 @@ package io.quorummq.rest.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Digests;
 import io.quorummq.core.credential.SignatureMethod;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +43,7 @@ record Tc3Signature(String secretId, String date, String service, String signedH
         }
         // The sender chooses whether the payload is signed, and the signature covers that choice.
         var isUnsigned = headers.apply("X-TC-Content-SHA256").equals(UNSIGNED);
-        var payload = sha256(isUnsigned ? UNSIGNED.getBytes(UTF_8) : body);
+        var payload = Digests.sha256Hex(isUnsigned ? UNSIGNED.getBytes(UTF_8) : body);
         for (var host : List.of(request.host(), request.host().replaceFirst(":[0-9]+$", ""))) {
             var lines = Stream.of(signedHeaders.split(";", -1))
                     .map(name -> name + ":"
@@ -56,7 +56,7 @@ record Tc3Signature(String secretId, String date, String service, String signedH
                     ALGORITHM,
                     Long.toString(timestamp),
                     String.join("/", date, service, END),
-                    sha256(canonical.getBytes(UTF_8)));
+                    Digests.sha256Hex(canonical.getBytes(UTF_8)));
             if (MessageDigest.isEqual(
                     SignatureMethod.HMAC_SHA256.mac(derived, text),
                     HexFormat.of().parseHex(signature))) {
@@ -64,13 +64,5 @@ record Tc3Signature(String secretId, String date, String service, String signedH
             }
         }
         return false;
-    }
-
-    private static String sha256(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("SHA-256 is not available in this JVM", impossible);
-        }
     }
 }

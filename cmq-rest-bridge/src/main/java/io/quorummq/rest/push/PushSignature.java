@@ -3,15 +3,13 @@ package io.quorummq.rest.push;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Digests;
 import io.quorummq.core.topic.SignatureKey;
-import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Signs push requests so that the receiver can verify that a message comes from this cluster, is unmodified and is
@@ -57,13 +55,6 @@ final class PushSignature {
     }
 
     private static String sign(SignatureKey key, String head, byte[] body) {
-        try {
-            var mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key.bytes(), ALGORITHM));
-            mac.update(head.getBytes(UTF_8));
-            return Base64.getEncoder().encodeToString(mac.doFinal(body));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(ALGORITHM + " is not available in this JVM", e);
-        }
+        return Base64.getEncoder().encodeToString(Digests.hmac(ALGORITHM, key.bytes(), head.getBytes(UTF_8), body));
     }
 }

@@ -3,13 +3,12 @@ package io.quorummq.rest.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Digests;
+import io.quorummq.core.memory.BoundedMap;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -28,9 +27,9 @@ public final class RecentLogins {
     private final InstantSource clock;
 
     /** In the order of their last success. */
-    private final Map<Long, Instant> successes = new LinkedHashMap<>();
+    private final Map<Long, Instant> successes = BoundedMap.fifo(ENTRIES_MAX);
 
-    private final Map<Long, Misses> misses = new LinkedHashMap<>();
+    private final Map<Long, Misses> misses = BoundedMap.fifo(ENTRIES_MAX);
 
     public RecentLogins(InstantSource clock) {
         this.clock = clock;
@@ -38,13 +37,8 @@ public final class RecentLogins {
 
     /** Returns the value that stands for a login in this table, from which its key cannot be read. */
     public static long fingerprint(String address, String user, String key) {
-        try {
-            var text = address + " " + user.length() + " " + user + key;
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime does not support SHA-256", e);
-        }
+        var text = address + " " + user.length() + " " + user + key;
+        return ByteBuffer.wrap(Digests.sha256(text.getBytes(UTF_8))).getLong();
     }
 
     /**
@@ -62,9 +56,7 @@ public final class RecentLogins {
                 && contains(fingerprint(address, user, key))) {
             return true;
         }
-        if (misses.remove(client) == null && misses.size() >= ENTRIES_MAX) {
-            misses.remove(misses.keySet().iterator().next());
-        }
+        misses.remove(client);
         misses.put(client, new Misses(count.since(), count.keys() + 1));
         return false;
     }
@@ -76,9 +68,7 @@ public final class RecentLogins {
     }
 
     public synchronized void add(long fingerprint) {
-        if (successes.remove(fingerprint) == null && successes.size() >= ENTRIES_MAX) {
-            successes.remove(successes.keySet().iterator().next());
-        }
+        successes.remove(fingerprint);
         successes.put(fingerprint, clock.instant());
     }
 

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
+import io.quorummq.core.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,11 +56,7 @@ record Manifest(
     byte[] hash() {
         var state = ByteBuffer.allocate(stateBytes());
         putState(state);
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(state.array());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return Digests.sha256(state.array());
     }
 
     private int stateBytes() {

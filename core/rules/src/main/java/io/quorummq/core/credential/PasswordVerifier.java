@@ -3,9 +3,9 @@ package io.quorummq.core.credential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Digests;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -96,12 +96,6 @@ public final class PasswordVerifier {
     }
 
     private byte[] digest(String password) {
-        try {
-            var sha256 = MessageDigest.getInstance("SHA-256");
-            sha256.update(processSalt);
-            return sha256.digest(password.getBytes(UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime does not support SHA-256", e);
-        }
+        return Digests.sha256(processSalt, password.getBytes(UTF_8));
     }
 }

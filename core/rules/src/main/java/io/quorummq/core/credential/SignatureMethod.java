@@ -3,9 +3,8 @@ package io.quorummq.core.credential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.GeneralSecurityException;
+import io.quorummq.core.Digests;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** The HMAC algorithm of an HTTP request's signature, as specified by its {@code SignatureMethod} parameter. */
@@ -31,12 +30,6 @@ public enum SignatureMethod {
 
     /** Computes the HMAC of a text with a new {@link Mac} instance. */
     public byte[] mac(byte[] key, String text) {
-        try {
-            var mac = Mac.getInstance(parameterValue);
-            mac.init(new SecretKeySpec(key, parameterValue));
-            return mac.doFinal(text.getBytes(UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime does not support " + parameterValue, e);
-        }
+        return Digests.hmac(parameterValue, key, text.getBytes(UTF_8));
     }
 }

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.tls;
 
+import io.quorummq.core.Digests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -31,14 +29,12 @@ record FileVersion(Path file, String fingerprint) {
                 return "not a regular file";
             }
             try (var in = Files.newInputStream(file)) {
-                var hash = MessageDigest.getInstance("SHA-256").digest(in.readNBytes(HASHED_BYTES_MAX));
+
                 return attributes.size() + " " + attributes.lastModifiedTime() + " " + attributes.fileKey() + " "
-                        + HexFormat.of().formatHex(hash);
+                        + Digests.sha256Hex(in.readNBytes(HASHED_BYTES_MAX));
             }
         } catch (IOException unreadable) {
             return unreadable.getClass().getName();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

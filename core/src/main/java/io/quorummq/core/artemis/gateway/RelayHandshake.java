@@ -5,16 +5,14 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.util.NetUtil;
+import io.quorummq.core.Digests;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.UUID;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The exchange in which two nodes prove to each other that they know the cluster id, without revealing it.
@@ -108,14 +106,8 @@ final class RelayHandshake {
     }
 
     private byte[] proof(String role) {
-        try {
-            var mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(clusterId.toString().getBytes(StandardCharsets.UTF_8), ALGORITHM));
-            mac.update(callerNonce);
-            mac.update(listenerNonce);
-            return mac.doFinal((role + " " + endpoint).getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
-        }
+        var key = clusterId.toString().getBytes(StandardCharsets.UTF_8);
+        var subject = (role + " " + endpoint).getBytes(StandardCharsets.UTF_8);
+        return Digests.hmac(ALGORITHM, key, callerNonce, listenerNonce, subject);
     }
 }

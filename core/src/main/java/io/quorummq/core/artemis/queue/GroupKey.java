@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.quorummq.core.Digests;
 import java.util.Base64;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +35,6 @@ final class GroupKey {
     }
 
     private static String digest(byte[] id) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(id));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java runtime provides SHA-256", e);
-        }
+        return Base64.getEncoder().encodeToString(Digests.sha256(id));
     }
 }

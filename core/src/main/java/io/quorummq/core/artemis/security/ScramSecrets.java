@@ -3,10 +3,10 @@ package io.quorummq.core.artemis.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Digests;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.KeyVerifier;
 import io.quorummq.core.credential.StoredKeys;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.apache.activemq.artemis.spi.core.security.scram.UserData;
 
 /**
@@ -98,12 +96,6 @@ final class ScramSecrets {
     }
 
     private byte[] pseudoRandom(String purpose, String user) {
-        try {
-            var mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(processKey, mac.getAlgorithm()));
-            return mac.doFinal((purpose + '\0' + user).getBytes(UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime does not support HmacSHA256", e);
-        }
+        return Digests.hmac("HmacSHA256", processKey, (purpose + '\0' + user).getBytes(UTF_8));
     }
 }

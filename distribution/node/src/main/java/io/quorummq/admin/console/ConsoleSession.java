@@ -3,11 +3,9 @@ package io.quorummq.admin.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.Digests;
 import io.quorummq.core.credential.Credential;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.util.HexFormat;
 
 /**
  * A console session as stored by the nodes. The browser holds a random token that reveals nothing about the key. The
@@ -65,10 +63,6 @@ public record ConsoleSession(String id, String user, Instant end, String keyProo
     }
 
     private static String sha256(String text) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-        }
+        return Digests.sha256Hex(text.getBytes(UTF_8));
     }
 }

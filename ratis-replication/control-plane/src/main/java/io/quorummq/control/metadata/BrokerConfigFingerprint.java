@@ -4,13 +4,12 @@ package io.quorummq.control.metadata;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.Digests;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.file.XmlFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -78,12 +77,7 @@ public record BrokerConfigFingerprint(String hash, long journalFileBytes) {
     }
 
     private static String hashOf(String text) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-            return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime must support SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Digests.sha256(text.getBytes(UTF_8)), 0, HASH_BYTES);
     }
 
     /**

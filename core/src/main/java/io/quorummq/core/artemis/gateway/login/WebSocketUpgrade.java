@@ -3,9 +3,8 @@ package io.quorummq.core.artemis.gateway.login;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.quorummq.core.Digests;
 import io.quorummq.core.artemis.connection.handshake.ClientProtocol;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
@@ -47,11 +46,7 @@ record WebSocketUpgrade(HttpHead request) {
     }
 
     private static String acceptanceOf(String key) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-1").digest((key + ACCEPT_SUFFIX).getBytes(ISO_8859_1));
-            return Base64.getEncoder().encodeToString(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-1", e);
-        }
+        var digest = Digests.named("SHA-1").digest((key + ACCEPT_SUFFIX).getBytes(ISO_8859_1));
+        return Base64.getEncoder().encodeToString(digest);
     }
 }

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.commit;
 
+import io.quorummq.core.Digests;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -159,17 +158,11 @@ public final class IdempotentSender {
          * the ids of stored messages never reach.
          */
         private MessageId messageId(int index) {
-            try {
-                var digest = MessageDigest.getInstance("SHA-256");
-                digest.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                        .putLong(queueId)
-                        .putInt(index)
-                        .flip());
-                var hash = ByteBuffer.wrap(digest.digest(id.getBytes(StandardCharsets.US_ASCII)));
-                return new MessageId(hash.getLong() >>> 2 | 1L << 62);
-            } catch (NoSuchAlgorithmException impossible) {
-                throw new IllegalStateException("SHA-256 is required on every Java platform", impossible);
-            }
+            var position = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                    .putLong(queueId)
+                    .putInt(index);
+            var hash = ByteBuffer.wrap(Digests.sha256(position.array(), id.getBytes(StandardCharsets.US_ASCII)));
+            return new MessageId(hash.getLong() >>> 2 | 1L << 62);
         }
     }
 }

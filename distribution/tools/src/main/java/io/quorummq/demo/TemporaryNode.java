@@ -9,13 +9,13 @@ import io.quorummq.config.InstanceDirectoryInitializer;
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.file.FileTrees;
 import io.quorummq.node.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -80,10 +80,6 @@ final class TemporaryNode implements AutoCloseable {
         if (node != null) {
             node.close();
         }
-        try (var files = Files.walk(home.directory())) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
+        FileTrees.delete(home.directory());
     }
 }

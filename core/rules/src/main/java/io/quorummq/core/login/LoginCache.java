@@ -3,13 +3,13 @@ package io.quorummq.core.login;
 
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.credential.LoginResult;
+import io.quorummq.core.memory.BoundedMap;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,10 +27,10 @@ final class LoginCache {
     private static final int KEY_BYTES = 32;
 
     private final SecretKeySpec processKey;
-    private final Map<String, LoginResult.Accepted> accepted = new LinkedHashMap<>();
+    private final Map<String, LoginResult.Accepted> accepted = BoundedMap.fifo(ENTRIES_MAX);
 
     /** Separate, so that wrong passwords cannot displace valid logins. */
-    private final Map<String, Failure> failures = new LinkedHashMap<>();
+    private final Map<String, Failure> failures = BoundedMap.fifo(ENTRIES_MAX);
 
     LoginCache(SecureRandom random) {
         var bytes = new byte[KEY_BYTES];
@@ -91,9 +91,6 @@ final class LoginCache {
     private static <V> void putAsNewest(Map<String, V> entries, String key, V value) {
         entries.remove(key);
         entries.put(key, value);
-        if (entries.size() > ENTRIES_MAX) {
-            entries.remove(entries.keySet().iterator().next());
-        }
     }
 
     static boolean isValid(LoginResult.Accepted login, Instant now) {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.remote;
 
-import java.util.LinkedHashSet;
+import io.quorummq.core.memory.BoundedMap;
+import java.util.Collections;
 import java.util.Set;
 
 /**
@@ -11,13 +12,13 @@ import java.util.Set;
 public final class ForeignQueueNames {
     private static final int NAMES_MAX = 10_000;
 
-    private final Set<String> names = new LinkedHashSet<>();
+    private final Set<String> names = Collections.newSetFromMap(BoundedMap.fifo(NAMES_MAX));
 
     /** Records whether another shard has the queue. At the limit, the name that was confirmed least recently is dropped. */
     public synchronized void update(String name, boolean exists) {
         names.remove(name);
-        if (exists && names.add(name) && names.size() > NAMES_MAX) {
-            names.remove(names.iterator().next());
+        if (exists) {
+            names.add(name);
         }
     }
 

@@ -3,7 +3,8 @@ package io.quorummq.core.artemis.connection.handshake;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
-import java.util.LinkedHashSet;
+import io.quorummq.core.memory.BoundedMap;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -21,7 +22,7 @@ public final class LeaderRedirects {
     private final RedirectAddress address;
 
     /** The hash codes of the IDs of the clients that have been redirected and have not returned yet, oldest first. */
-    private final Set<Integer> redirected = new LinkedHashSet<>();
+    private final Set<Integer> redirected = Collections.newSetFromMap(BoundedMap.fifo(REMEMBERED_MAX));
 
     private boolean hasWarned;
 
@@ -54,9 +55,7 @@ public final class LeaderRedirects {
         if (hasReturned || !isRelayed) {
             return false;
         }
-        if (redirected.size() == REMEMBERED_MAX) {
-            redirected.remove(redirected.iterator().next());
-        }
+
         return redirected.add(client);
     }
 }

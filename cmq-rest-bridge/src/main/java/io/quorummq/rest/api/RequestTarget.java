@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.rest.header.PercentEncoding;
+import java.net.URLEncoder;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,6 @@ import org.eclipse.jetty.http.HttpURI;
 /** Decodes the path and the query of a request strictly, so that every name has exactly one meaning. */
 final class RequestTarget {
     static final int PARAMETERS_MAX = 256;
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private RequestTarget() {}
 
@@ -72,15 +71,7 @@ final class RequestTarget {
     }
 
     private static String encode(String segment) {
-        var keepsDots = !segment.equals(".") && !segment.equals("..");
-        var encoded = new StringBuilder();
-        for (var octet : segment.getBytes(UTF_8)) {
-            if ((octet > 0 && Character.isLetterOrDigit(octet)) || octet == '-' || (octet == '.' && keepsDots)) {
-                encoded.append((char) octet);
-            } else {
-                encoded.append('%').append(HEX.toHexDigits(octet));
-            }
-        }
-        return encoded.toString();
+        var encoded = URLEncoder.encode(segment, UTF_8).replace("+", "%20");
+        return segment.equals(".") || segment.equals("..") ? encoded.replace(".", "%2E") : encoded;
     }
 }

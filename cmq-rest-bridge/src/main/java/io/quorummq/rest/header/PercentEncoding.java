@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.header;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
+import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Encodes arbitrary text as a header value, as the HTTP binding of CloudEvents specifies. Unlike in a form, a plus sign
@@ -15,6 +17,7 @@ import java.util.Optional;
  */
 public final class PercentEncoding {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+    private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
     private PercentEncoding() {}
 
@@ -37,22 +40,10 @@ public final class PercentEncoding {
      * @param value the value as an HTTP server reports it, with one character per byte
      */
     public static Optional<String> decode(String value) {
-        var bytes = new ByteArrayOutputStream(value.length());
-        var i = 0;
-        while (i < value.length()) {
-            if (value.charAt(i) != '%') {
-                bytes.write(value.charAt(i));
-                i++;
-            } else if (i + 2 < value.length()
-                    && HexFormat.isHexDigit(value.charAt(i + 1))
-                    && HexFormat.isHexDigit(value.charAt(i + 2))) {
-                bytes.write(HexFormat.fromHexDigits(value, i + 1, i + 3));
-                i += 3;
-            } else {
-                return Optional.empty();
-            }
-        }
-        return utf8(bytes.toByteArray());
+
+        return BAD_ESCAPE.matcher(value).find()
+                ? Optional.empty()
+                : utf8(URLDecoder.decode(value.replace("+", "%2B"), ISO_8859_1).getBytes(ISO_8859_1));
     }
 
     /** Returns the text that the bytes encode, or an empty result if they are not UTF-8. */

@@ -3,16 +3,16 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
+import io.quorummq.rest.header.PercentEncoding;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * Parses {@code a=b&c=d} in percent-encoded UTF-8, where a plus sign stands for a space. Rejects invalid escapes and
- * invalid UTF-8 (4000/10420), duplicate parameters (4000/10330) and too many parameters (4000/10000).
+ * invalid UTF-8 (4000/10420), duplicate parameters (4000/10330) and too many parameters (4000/10000). The decoders
+ * of libraries are too slow for message bodies: docs/decisions/0087-libraries-for-text-and-json.md.
  */
 final class FormParser {
     private static final int PARAMETERS_MAX = 256;
@@ -83,16 +83,8 @@ final class FormParser {
         if (bits >= 0) {
             return new String(decoded, 0, length, StandardCharsets.ISO_8859_1);
         }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .decode(ByteBuffer.wrap(decoded, 0, length))
-                    .toString();
-        } catch (CharacterCodingException notUtf8) {
-            throw cannotParse("bytes that are not UTF-8");
-        }
+        return PercentEncoding.utf8(Arrays.copyOf(decoded, length))
+                .orElseThrow(() -> cannotParse("bytes that are not UTF-8"));
     }
 
     private byte escaped(int percent, int to) {

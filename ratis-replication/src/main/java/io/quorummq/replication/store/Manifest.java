@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-import io.quorummq.core.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -56,7 +57,11 @@ record Manifest(
     byte[] hash() {
         var state = ByteBuffer.allocate(stateBytes());
         putState(state);
-        return Digests.sha256(state.array());
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(state.array());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private int stateBytes() {

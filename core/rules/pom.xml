@@ -9,7 +9,7 @@
   </parent>
   <artifactId>rules</artifactId>
   <name>QuorumMQ rules</name>
-  <description>The rules and values that all protocols share. They may use the JDK, a logger, a JSON parser and the plugin API, but neither Artemis nor Netty.</description>
+  <description>The rules and values that all protocols share. They may use the JDK, a logger, a JSON parser, Commons IO and the plugin API, but neither Artemis nor Netty.</description>
   <dependencies>
     <dependency>
       <groupId>io.quorummq</groupId>
@@ -22,6 +22,14 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.jr</groupId>
+      <artifactId>jackson-jr-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -16,6 +16,7 @@ import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.socket.SocketOwners;
+import io.quorummq.core.tls.ServerKeys;
 import org.junit.jupiter.api.Test;
 
 final class ReplicationArchitectureTest {
@@ -91,6 +92,7 @@ final class ReplicationArchitectureTest {
                                 ErrorTexts.class,
                                 FeatureLevel.class,
                                 LogLimiter.class,
+                                ServerKeys.class,
                                 SocketOwners.class,
                                 SocketOwners.UntrustedUserException.class)))
                         .or(resideInAnyPackage(GROUP)))

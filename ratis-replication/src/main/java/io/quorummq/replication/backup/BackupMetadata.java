@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.backup;
 
-import io.quorummq.core.Digests;
 import io.quorummq.core.file.SyncedFiles;
 import io.quorummq.replication.store.Generation;
 import io.quorummq.replication.store.LogPosition;
@@ -11,10 +10,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -173,6 +175,11 @@ public record BackupMetadata(UUID cluster, List<TableHash> shards, Instant taken
     }
 
     private static String sha256(String text) {
-        return Digests.sha256Hex(text.getBytes(StandardCharsets.UTF_8));
+        try {
+            var digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }
